@@ -30,9 +30,9 @@ public sealed class CounterJudgingTests
         Assert.Single((Stored with { MirrorMarks = mirror }).ViolationsIn([First]));
 
     [Fact]
-    public void Only_an_entity_may_fail_a_request_in_a_partition()
+    public void Only_an_actor_may_fail_a_request_in_a_partition()
     {
-        var verdict = new CounterVerdict(CounterKind.Entity, CounterFault.Drop, [Failed], [], 0);
+        var verdict = new CounterVerdict(CounterKind.Actor, CounterFault.Drop, [Failed], [], 0);
 
         Assert.True(verdict.HasPassed);
         Assert.False((verdict with { Kind = CounterKind.Aggregate }).HasPassed);
@@ -71,10 +71,10 @@ public sealed class CounterJudgingTests
     }
 
     [Fact]
-    public void Only_an_entity_may_fail_a_request_when_a_link_breaks_briefly()
+    public void Only_an_actor_may_fail_a_request_when_a_link_breaks_briefly()
     {
         var cut = LinkCut.Choose(LinkFault.All[0], number: 1);
-        var verdict = new LinkVerdict(CounterKind.Entity, cut, TimeSpan.FromSeconds(3), [], [Failed], []);
+        var verdict = new LinkVerdict(CounterKind.Actor, cut, TimeSpan.FromSeconds(3), [], [Failed], []);
 
         Assert.True(verdict.HasPassed);
         Assert.False((verdict with { Kind = CounterKind.Aggregate }).HasPassed);

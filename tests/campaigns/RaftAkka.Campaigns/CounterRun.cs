@@ -9,7 +9,7 @@ namespace RaftAkka.Campaigns;
 internal static class CounterRun
 {
     private const string Unconfirmed = "unconfirmed";
-    private const string OnlyEntities = "entities";
+    private const string OnlyActors = "actors";
     private const string Timed = "timed";
     private const string Secret = "secret";
 
@@ -22,7 +22,7 @@ internal static class CounterRun
     private enum VictimRole { Follower, Leader }
 
     public static bool Accepts(string[] words) =>
-        words.Except([Unconfirmed, OnlyEntities, Timed, Secret]).ToList() is [_, ..] faults
+        words.Except([Unconfirmed, OnlyActors, Timed, Secret]).ToList() is [_, ..] faults
         && faults.All(word => Faults.ContainsKey(word) || CountIn(word) > 0);
 
     public static Task<int> RunAsync(int seed, string[] words) =>
@@ -33,7 +33,7 @@ internal static class CounterRun
         var random = new Random(seed);
         var faults = words.SelectMany(word => FaultsOf(word, random)).ToList();
         var setup = SetUp(network, DeploySetup.Servers, seed);
-        var hasAggregates = !words.Contains(OnlyEntities);
+        var hasAggregates = !words.Contains(OnlyActors);
         setup = hasAggregates ? setup.AsTemplate() : setup.WithTemplateRuntime();
         if (words.Contains(Secret)) setup = setup.WithSecret();
         await using var campaign =

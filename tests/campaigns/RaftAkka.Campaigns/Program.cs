@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RaftAkka.Campaigns;
+using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Campaigns.Fleet;
 using RaftAkka.Campaigns.Healing;
 using RaftAkka.Campaigns.Long;
@@ -73,7 +74,8 @@ switch (args)
         return await MessageRun.RunAsync(
             cluster => new LargeStatesPart(cluster).RunAsync(), LargeStatesPart.HeapLimit);
     case ["messages", "upgrade"]:
-        return await MessageRun.RunAsync(cluster => new UpgradePart(cluster).RunAsync());
+        return await MessageRun.RunAsync(
+            cluster => new UpgradePart(cluster).RunAsync(), DeploySetup.HeadersVariable);
     case ["year", var build, var folder, _, .. var steps] when Number(3, 0) is > 0 and var seed:
         return await YearRun.RunAsync(build, folder, seed, steps);
     case ["shop-node", var directory]:

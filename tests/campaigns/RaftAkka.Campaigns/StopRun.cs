@@ -9,16 +9,16 @@ internal static class StopRun
     private const int Release = CounterCampaign.Release;
 
     public static Task<int> RunAsync(int count) =>
-        RunAsync([.. Victims().Take(count).Select(copy => (copy, Release))], judgesCost: true);
+        RunAsync([.. Victims().Take(count).Select(copy => (copy, Release))], hasHeaders: false);
 
-    /// <summary>The earlier release may be one whose stops delay calls and repeat handlers.</summary>
+    /// <summary>Deploys the next release and rolls back, while each command has a header.</summary>
     public static Task<int> UpgradeAsync() => RunAsync(
         [
             .. from release in (int[])[Release + 1, Release]
                from copy in Enumerable.Range(0, DeploySetup.Servers)
                select (copy, release),
         ],
-        judgesCost: false);
+        hasHeaders: true);
 
     // After each copy has stopped once, their ages are known. Then the oldest, which has the coordinators,
     // alternates with the second. The youngest may have no shards yet.
@@ -34,14 +34,15 @@ internal static class StopRun
         }
     }
 
-    private static async Task<int> RunAsync((int Copy, int Release)[] stops, bool judgesCost)
+    private static async Task<int> RunAsync((int Copy, int Release)[] stops, bool hasHeaders)
     {
         var folder = Directory.CreateTempSubdirectory("raftakka-stops-").FullName;
         Console.WriteLine($"the copies' logs, failures.log and the histories stay in {folder}");
         var setup = new DeploySetup(folder, DeploySetup.OnLoopback()[..DeploySetup.Servers]);
         using var service = new SlowService();
-        await using var campaign =
-            new StopCampaign(setup.AsTemplate().WithVariables("Jobs=false", service.Variable));
+        setup = setup.AsTemplate().WithVariables("Jobs=false", service.Variable);
+        if (hasHeaders) setup = setup.WithVariables(DeploySetup.HeadersVariable);
+        await using var campaign = new StopCampaign(setup, hasHeaders);
         var verdicts = new List<CounterVerdict>();
         try
         {
@@ -49,7 +50,7 @@ internal static class StopRun
             foreach (var (copy, release) in stops)
             {
                 var verdict = await campaign.RunAsync(verdicts.Count + 1, copy, release);
-                verdicts.Add(judgesCost ? verdict.JudgeWaits().JudgeRepeats() : verdict);
+                verdicts.Add(verdict.JudgeWaits().JudgeRepeats());
                 Console.WriteLine(verdicts[^1].DescribeWithCost());
             }
         }

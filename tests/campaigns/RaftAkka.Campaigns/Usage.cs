@@ -35,15 +35,15 @@ internal static class CampaignVerbs
                                     deploys, region, singleton, daemon, projection, view (these not with
                                     stock), scale, kill, kill-all, pause, partition and events (default: 20,
                                     and all)
-          counters SEED [entities] [unconfirmed] [timed] [secret] FAULT...
-                                    that service's entities and aggregates, judged for linearizability; the
+          counters SEED [actors] [unconfirmed] [timed] [secret] FAULT...
+                                    that service's actors and aggregates, judged for linearizability; the
                                     faults are kill, pause, drop, reject, deploy, or a number of mixed ones;
                                     kill:leader or kill:follower chooses the victim's role in the journal
           counters SEED links [NUMBER...]
                                     the same counters under faults of single links (default: all 30)
           stops [COUNT]             orderly stops beside a handler that calls another class: no call fails or
                                     waits over 2 s, and no handler runs twice (default: 20)
-          stops upgrade             the same load in a rolling deploy and its rollback: no call fails
+          stops upgrade             the same in a rolling deploy and its rollback, with headers
           overload many|one|awaiting [SECONDS]
                                     its aggregates with heaps of 256 MiB, at three times their capacity, over
                                     10,000 ids, at one, or with a handler that awaits (default: 60 s)

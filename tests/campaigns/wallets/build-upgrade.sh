@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Builds the service's third release with RaftAkka 0.7.0, and its fourth with the present sources, into
+# Builds the service's third release with RaftAkka 0.8.0, and its fourth with the present sources, into
 # out/wallets. Name that folder in the variable WALLETS. Needs the git history.
 set -eu -o pipefail
 cd "$(dirname "$0")/../../.."
 
 release=$(mktemp -d)
 trap 'rm -rf "$release"' EXIT
-git archive 4fad736b | tar -x -C "$release"
+git archive 513d23fc | tar -x -C "$release"
 tar -c --exclude=bin --exclude=obj tests/campaigns/wallets | tar -x -C "$release"
 dotnet build "$release/tests/campaigns/wallets/Release3" -c Release -o out/wallets/Release3 --nologo -v q
 dotnet build tests/campaigns/wallets/Release4 -c Release --nologo -v q

@@ -26,7 +26,7 @@ internal sealed class CounterCampaign(
 
     private readonly ServiceCopies _copies = new(setup);
     private readonly string[] _parts = hasAggregates ? [Part, AggregatesPart, AwaitingPart] : [Part];
-    private readonly CounterKind[] _kinds = hasAggregates ? [Entity, Aggregate, Awaiting] : [Entity];
+    private readonly CounterKind[] _kinds = hasAggregates ? [Actor, Aggregate, Awaiting] : [Actor];
 
     private readonly ReadinessBalancer _balancer =
         new([.. setup.Hosts.Select(host => host.Http)], setup.PollInterval);
@@ -48,10 +48,10 @@ internal sealed class CounterCampaign(
         var busy = NamesOf($"busy-{number}", BusyCounters);
         var (victim, quiet) = await ChooseVictimAsync(NamesOf($"quiet-{number}", QuietCandidates), random);
         await prepare(victim);
-        using var entities = new CounterClients(_balancer, Entity, readsHaveIds: confirms);
+        using var actors = new CounterClients(_balancer, Actor);
         using var aggregates = new CounterClients(_balancer, Aggregate);
         using var awaiting = new CounterClients(_balancer, Awaiting);
-        CounterClients[] clients = hasAggregates ? [entities, aggregates, awaiting] : [entities];
+        CounterClients[] clients = hasAggregates ? [actors, aggregates, awaiting] : [actors];
         var loads = clients.Zip(quiet, (own, ids) => new CounterLoad(own, _balancer, busy, ids, victim))
             .ToList();
         await Task.WhenAll(
@@ -94,7 +94,7 @@ internal sealed class CounterCampaign(
                 ? exits.Length - DeploySetup.Servers
                 : exits.Count(exit => exit.Copy != victim))
         {
-            Cost = own == entities ? null : FaultCost.Of(
+            Cost = own == actors ? null : FaultCost.Of(
                 own.Kind, own.Requests.Where(one => one.Began < ended).Select(one => one.Since(began)),
                 own.Answers, runs, unhealthy),
         };
@@ -221,10 +221,10 @@ internal sealed class CounterCampaign(
         RecoveryTimeout);
 
     // All shards move when the victim is removed. Waiting for the aggregates' answers, too, could miss the
-    // time in which the victim's entities still resend.
+    // time in which the victim's actors still resend.
     private async Task AwaitTakeoverAsync(List<CounterLoad> loads)
     {
-        var load = loads.Single(one => one.Clients.Kind == Entity);
+        var load = loads.Single(one => one.Clients.Kind == Actor);
         var began = DeployClock.Now;
         await AwaitAsync("the survivors take the counters over", () => load.IsTakenOver);
         Say($"  taken over after {(DeployClock.Now - began).TotalSeconds:0.0} s");

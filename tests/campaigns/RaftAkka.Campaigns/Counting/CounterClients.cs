@@ -17,8 +17,11 @@ internal sealed record CounterRequest(int Copy, string Line, TimeSpan Began, Tim
         Began < fault ? this with { Began = fault, Wait = Began + Wait - fault } : this;
 }
 
-/// <summary>An <c>Aggregate</c> has no effects. An <c>Awaiting</c> one calls another class.</summary>
-internal enum CounterKind { Entity, Aggregate, Awaiting }
+/// <summary>
+/// An <c>Actor</c> is a plain persistent actor. An <c>Aggregate</c> has no effects. An <c>Awaiting</c> one
+/// calls another class.
+/// </summary>
+internal enum CounterKind { Actor, Aggregate, Awaiting }
 
 /// <summary>The count that an addition was answered with.</summary>
 internal sealed record CounterAnswer(string Counter, string Mark, long Number)
@@ -32,9 +35,7 @@ internal sealed record CounterAnswer(string Counter, string Mark, long Number)
 /// </summary>
 /// <param name="balancer">Knows the copies.</param>
 /// <param name="kind">The class of its counters.</param>
-/// <param name="readsHaveIds">A read with an id is confirmed, even if its entity has opted out.</param>
-internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kind, bool readsHaveIds = true)
-    : IDisposable
+internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kind) : IDisposable
 {
     private const string Journal = "/journal";
 
@@ -43,7 +44,7 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
     {
         // Longer than the service's own timeouts.
-        Timeout = TimeSpan.FromSeconds(kind == CounterKind.Entity ? 25 : 35),
+        Timeout = TimeSpan.FromSeconds(kind == CounterKind.Actor ? 25 : 35),
         DefaultRequestHeaders = { ConnectionClose = true },
     };
 
@@ -52,7 +53,7 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
     private readonly ConcurrentQueue<CounterAnswer> _answers = new();
     private readonly string _route = kind switch
     {
-        CounterKind.Entity => "counters",
+        CounterKind.Actor => "counters",
         CounterKind.Aggregate => "aggregates",
         _ => "awaiting",
     };
@@ -85,7 +86,7 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
             var (state, status) = await SendAdditionAsync(counter, mark, through);
             if (state is not null)
             {
-                // An entity answers a retry with a later state, so the answer is a read of its own.
+                // An actor answers a retry with a later state, so the answer is a read of its own.
                 _history.Enqueue(KeyOperation.Append(client, counter, mark, call, Nanoseconds));
                 _history.Enqueue(KeyOperation.Get(client, counter, state.Value, call, Nanoseconds));
                 return true;
@@ -116,9 +117,13 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
     public async Task<string?> ReadMirrorAsync(string counter, int copy) =>
         (await SendAsync<State>(copy, HttpMethod.Get, MirrorOf(counter) + Journal, key: null)).Body?.Marks;
 
+    /// <returns>The header of each event of an aggregate; null after a failure.</returns>
+    public async Task<string?[]?> ReadUsersAsync(string counter, int copy) =>
+        (await SendAsync<string?[]>(copy, HttpMethod.Get, $"{counter}/users", key: null)).Body;
+
     /// <returns>The id of the counter's process; null after a failure.</returns>
     public async Task<int?> LocateAsync(string counter, int copy) =>
-        (await SendAsync<int?>(copy, HttpMethod.Get, $"{counter}/process", $"{Guid.NewGuid()}")).Body;
+        (await SendAsync<int?>(copy, HttpMethod.Get, $"{counter}/process", key: null)).Body;
 
     /// <summary>Writes the history of a fault, and appends its failed requests to their log.</summary>
     public void Save(string folder, int number)
@@ -146,8 +151,7 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
     {
         var client = Interlocked.Increment(ref _clients);
         var call = Nanoseconds;
-        var key = readsHaveIds ? $"{client}" : null;
-        var (state, _) = await SendAsync<State>(copy, HttpMethod.Get, path, key);
+        var (state, _) = await SendAsync<State>(copy, HttpMethod.Get, path, key: null);
         if (state is null) return null;
 
         _history.Enqueue(KeyOperation.Get(client, counter, state.Value, call, Nanoseconds));
@@ -158,7 +162,11 @@ internal sealed class CounterClients(ReadinessBalancer balancer, CounterKind kin
         int copy, HttpMethod method, string path, string? key)
     {
         using var request = new HttpRequestMessage(method, balancer.UrlOf(copy, $"/{_route}/{path}"));
-        if (key is not null) request.Headers.Add("Idempotency-Key", key);
+        if (key is not null)
+        {
+            request.Headers.Add("Idempotency-Key", key);
+            request.Headers.Add(DeploySetup.UserHeader, key);
+        }
 
         var began = DeployClock.Now;
         string? failure = null;

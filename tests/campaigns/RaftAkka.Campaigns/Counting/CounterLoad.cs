@@ -56,7 +56,7 @@ internal sealed class CounterLoad(
             _sent.Enqueue(AddQuietAsync(counter, TimeSpan.FromSeconds(seconds)));
     }
 
-    /// <summary>A paused victim finds these reads when it wakes, beside its outdated entities.</summary>
+    /// <summary>A paused victim finds these reads when it wakes, beside its outdated actors.</summary>
     public void ReadThroughVictim()
     {
         foreach (var counter in busy) _sent.Enqueue(clients.ReadAsync(counter, victim));
@@ -90,7 +90,7 @@ internal sealed class CounterLoad(
         await clients.AddAsync(counter, victim, attempts: 1);
     }
 
-    // An addition without an answer may take effect at any time. So an entity that lacks it is only provably
+    // An addition without an answer may take effect at any time. So an actor that lacks it is only provably
     // stale once a client has seen it in the journal.
     private async Task ReadQuietAsync(string counter, int survivor)
     {

@@ -15,11 +15,11 @@ internal sealed record CounterVerdict(
 {
     private const long StepsMax = 50_000_000;
 
-    /// <summary>Null for entities.</summary>
+    /// <summary>Null for actors.</summary>
     public FaultCost? Cost { get; init; }
 
     public bool HasPassed => Violations is [] && SurvivorsEnded == 0
-        && ((Kind == CounterKind.Entity && Fault is not (CounterFault.Kill or CounterFault.Deploy))
+        && ((Kind == CounterKind.Actor && Fault is not (CounterFault.Kill or CounterFault.Deploy))
             || Requests.All(request => request.Failure is null));
 
     public static string[] ViolationsIn(KeyOperation[] history) =>

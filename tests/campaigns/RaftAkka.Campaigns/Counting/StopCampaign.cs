@@ -7,7 +7,7 @@ namespace RaftAkka.Campaigns.Counting;
 /// Stops one of three copies in good order and starts it again, while handlers send commands to another
 /// class. Each stop has new counters. Nothing retries a request.
 /// </summary>
-internal sealed class StopCampaign(DeploySetup setup) : IAsyncDisposable
+internal sealed class StopCampaign(DeploySetup setup, bool hasHeaders) : IAsyncDisposable
 {
     // The additions take these in turn, so that none waits for an earlier one of its id.
     private const int Counters = 60;
@@ -43,7 +43,7 @@ internal sealed class StopCampaign(DeploySetup setup) : IAsyncDisposable
         await LoadAsync(clients, $"stop-{number}", until: restart);
         var (stopped, ready) = await restart;
         var requests = clients.Requests;
-        var audit = await new AggregateAudit(clients).RunAsync();
+        var audit = await new AggregateAudit(clients, hasHeaders).RunAsync();
         clients.Save(setup.Folder, number);
 
         var runs = _copies.TakeRuns();

@@ -19,6 +19,11 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     public const int Servers = 3;
     public const int CopiesMax = 5;
 
+    /// <summary>With this variable, the events of a command store its <see cref="UserHeader"/>.</summary>
+    public const string HeadersVariable = "Headers=true";
+
+    public const string UserHeader = "User";
+
     private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
 
     private const string SleepingScheduler =

@@ -32,9 +32,9 @@ internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAs
     public async Task<LinkVerdict[]> RunAsync(int number, LinkCut cut, Random random)
     {
         var counters = Enumerable.Range(0, Counters).Select(at => $"link-{number}-{at}").ToArray();
-        using var entities = new CounterClients(_balancer, CounterKind.Entity);
+        using var actors = new CounterClients(_balancer, CounterKind.Actor);
         using var aggregates = new CounterClients(_balancer, CounterKind.Aggregate);
-        CounterClients[] clients = [entities, aggregates];
+        CounterClients[] clients = [actors, aggregates];
         await PrepareAsync(cut);
         await AwaitWritesAsync(clients, counters);
 
@@ -73,7 +73,7 @@ internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAs
         RestartEnded();
         int[] ended = [.. _ended];
         _ended.Clear();
-        return [VerdictOf(entities, []), VerdictOf(aggregates, audit)];
+        return [VerdictOf(actors, []), VerdictOf(aggregates, audit)];
 
         LinkVerdict VerdictOf(CounterClients own, string[] audited)
         {

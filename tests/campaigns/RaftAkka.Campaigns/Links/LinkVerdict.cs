@@ -16,7 +16,7 @@ internal sealed record LinkVerdict(
     private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(1);
 
     public bool HasPassed => Violations is [] && !HasReconnectedLate && Ended.Length <= Cut.Fault.ExitsMax
-        && (Kind == CounterKind.Entity || Cut.Fault.Lasts || !Failed.Any())
+        && (Kind == CounterKind.Actor || Cut.Fault.Lasts || !Failed.Any())
         && Ended.All(copy => copy == Cut.Sender || (copy == Cut.Receiver && !Cut.Fault.IsFromClient));
 
     private IEnumerable<CounterRequest> Failed => Requests.Where(request => request.Failure is not null);

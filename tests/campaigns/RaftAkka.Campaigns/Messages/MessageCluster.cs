@@ -59,12 +59,17 @@ internal sealed class MessageCluster : IDisposable
 
     public void KillAll() => _copies.Kill(All);
 
-    /// <summary>Sends a command to the next copy.</summary>
+    /// <summary>Sends a command to the next copy. Its key is also its user.</summary>
     public async Task PostAsync(string path, object? body = null, string? key = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, UriOf(path, copy: null));
         request.Content = JsonContent.Create(body);
-        if (key is not null) request.Headers.Add("Idempotency-Key", key);
+        if (key is not null)
+        {
+            request.Headers.Add("Idempotency-Key", key);
+            request.Headers.Add(DeploySetup.UserHeader, key);
+        }
+
         await SendAsync<int>(request);
     }
 

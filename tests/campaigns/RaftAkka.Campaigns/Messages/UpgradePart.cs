@@ -5,6 +5,7 @@ namespace RaftAkka.Campaigns.Messages;
 /// <summary>
 /// Deploys the service's fourth release over its third, and rolls back, while couriers send numbered parcels.
 /// Every other courier's parcels fail for their first seconds, so each stop meets pending messages.
+/// Each parcel has its number as a header.
 /// </summary>
 internal sealed class UpgradePart(MessageCluster cluster)
 {
@@ -34,10 +35,14 @@ internal sealed class UpgradePart(MessageCluster cluster)
         }
 
         MessageCluster.Say($"{states.Sum(state => state.Taken)} of {_sent.Sum()} messages are handled");
+        var users = await Task.WhenAll(Enumerable.Range(0, Couriers)
+            .Select(one => cluster.GetAsync<string?[]>($"couriers/to-{one}/users")));
         return
         [
             .. states.Index().Where(one => one.Item != new CourierState(_sent[one.Index], Misplaced: 0))
                 .Select(one => $"courier {one.Index} was sent {_sent[one.Index]}, and has {one.Item}"),
+            .. users.Index().Where(one => one.Item.Where((user, at) => user != $"{at + 1}").Any())
+                .Select(one => $"courier {one.Index} has the users {string.Join(',', one.Item)}"),
         ];
     }
 

@@ -1,56 +1,89 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Streams;
-using RaftAkka.Cluster.Entities;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Wallets;
 
-/// <summary>The routes of the counters. The header <c>Idempotency-Key</c> gives a request an id.</summary>
+/// <summary>
+/// The routes of the counters that are plain persistent actors. Akka delivers a message at most once, and
+/// such an actor cannot tell that it is outdated, so these routes retry, and confirm their reads.
+/// </summary>
 internal static class CounterApi
 {
+    // The reads of a counter with such an id come from its memory alone, so only the lease protects them.
+    private const string UnconfirmedSuffix = "-unconfirmed";
+
     // Long enough for a takeover.
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     public static void MapCounters(this WebApplication app, IBackend backend)
     {
         var counter = app.MapGroup("/counters/{id}");
-        counter.MapPost("", (string id, string? mark, HttpRequest http) =>
-            AnswerAsync<CounterState>(new AddOne(id, mark ?? ""), http));
-        counter.MapGet("", (string id, HttpRequest http) =>
-            AnswerAsync<CounterState>(new ReadCounter(id), http));
-        counter.MapGet("/process", (string id, HttpRequest http) =>
-            AnswerAsync<int>(new LocateCounter(id), http));
+        counter.MapPost("", (
+            string id, string mark, [FromHeader(Name = "Idempotency-Key")] string key,
+            IRequiredActor<Counter> counters) =>
+            AnswerAsync(token => AskAsync<CounterState>(counters, new AddOne(id, mark, key), token)));
+        counter.MapGet("", (string id, IRequiredActor<Counter> counters, ActorSystem system) =>
+            AnswerAsync(async token =>
+            {
+                var state = await AskAsync<CounterState>(counters, new ReadCounter(id), token);
+                if (id.EndsWith(UnconfirmedSuffix, StringComparison.Ordinal)) return state;
+
+                // An actor lacks events if its process was frozen, or if its predecessor's write came late.
+                return await CatchUpAsync(backend, system, Counter.PersistenceIdOf(id), state)
+                    .WaitAsync(token);
+            }));
+        counter.MapGet("/process", (string id, IRequiredActor<Counter> counters) =>
+            AnswerAsync(token => AskAsync<int>(counters, new LocateCounter(id), token)));
         counter.MapGet("/journal", (string id, ActorSystem system) =>
-            ReadJournalAsync(backend, system, Counter.PersistenceIdOf(id)));
+            CatchUpAsync(backend, system, Counter.PersistenceIdOf(id), CounterState.Zero));
     }
 
-    public static Task<CounterState> ReadJournalAsync(
-        IBackend backend, ActorSystem system, string persistenceId) => backend.QueriesOf(system)
-            .CurrentEventsByPersistenceId(persistenceId, 0, long.MaxValue)
+    /// <summary>Applies the journal's events after a state, whose count is its sequence number.</summary>
+    public static Task<CounterState> CatchUpAsync(
+        IBackend backend, ActorSystem system, string persistenceId, CounterState known) =>
+        backend.QueriesOf(system)
+            .CurrentEventsByPersistenceId(persistenceId, known.Count + 1, long.MaxValue)
             .RunAggregate(
-                CounterState.Zero, (state, stored) => state.After((OneAdded)stored.Event),
+                known,
+                (state, stored) =>
+                    state.After(stored.Event is AddedWithKey keyed ? keyed.Added : (OneAdded)stored.Event),
                 system.Materializer());
 
-    private static async Task<IResult> AnswerAsync<T>(CounterCommand command, HttpRequest http)
+    // Earlier attempts stay open, so a slow answer still counts.
+    private static async Task<T> AskAsync<T>(
+        IRequiredActor<Counter> counters, CounterCommand command, CancellationToken token)
     {
-        var region = http.HttpContext.RequestServices.GetRequiredService<ActorRegistry>().Get<Counter>();
+        List<Task<T>> attempts = [];
+        while (true)
+        {
+            attempts.Add(counters.ActorRef.Ask<T>(command, token));
+            var first = Task.WhenAny(attempts);
+            await ((Task)first).WaitAsync(RetryInterval, token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (first.IsCompleted) return await await first;
+
+            token.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static async Task<IResult> AnswerAsync<T>(Func<CancellationToken, Task<T>> call)
+    {
+        using var limit = new CancellationTokenSource(CallTimeout);
         try
         {
-#if !WITHOUT_COMMAND_IDS
-            if (http.Headers["Idempotency-Key"] is [{ } key])
-                return Results.Ok(
-                    await region.AskEntityAsync<T>(command, new EntityCommandId(key), AskTimeout));
-#endif
-            return Results.Ok(await region.AskEntityAsync<T>(command, AskTimeout));
+            return Results.Ok(await call(limit.Token));
         }
-        catch (EntityException e)
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            return Results.Text($"{e.Failure}: {e.Message}", statusCode: e.Failure switch
-            {
-                EntityFailure.Unavailable => StatusCodes.Status503ServiceUnavailable,
-                EntityFailure.OutcomeUnknown => StatusCodes.Status504GatewayTimeout,
-                _ => StatusCodes.Status500InternalServerError,
-            });
+            return Results.Text("The outcome is unknown.", statusCode: StatusCodes.Status504GatewayTimeout);
+        }
+        finally
+        {
+            // This ends the attempts that have no answer.
+            await limit.CancelAsync();
         }
     }
 }

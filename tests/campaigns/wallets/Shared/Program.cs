@@ -8,7 +8,7 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Wallets;
 
-// An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
+// An ordinary service: it keeps all defaults, and never retries a deposit. Do not work around a failed one.
 // Settings: --urls and --Address; optionally --Servers, either --Data or --Postgres, --Hocon, --Jobs, --Adds,
 // --Reloads, --AsTemplate, --Headers, and --SlowService.
 var builder = WebApplication.CreateBuilder(args);
@@ -25,10 +25,8 @@ IBackend backend =
     : new MemoryBackend(servers ?? address, address);
 var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
 var additions = new Additions(
-    [.. adds.Except(["counters", "entities", "aggregates", "couriers", "awaiting", "awaiting-tickets"])]);
+    [.. adds.Except(["counters", "aggregates", "couriers", "awaiting", "awaiting-tickets"])]);
 var hasCounters = adds.Contains("counters");
-var hasEntities = adds.Contains("entities");
-#if AGGREGATES
 var hasAggregates = adds.Contains("aggregates");
 if (hasAggregates) builder.Services.AddAggregates();
 if (adds.Contains("couriers")) builder.Services.AddCouriers();
@@ -36,10 +34,7 @@ if (adds.Contains("awaiting")) builder.Services.AddAwaitingCounter();
 if (adds.Contains("awaiting-tickets")) builder.Services.AddAwaitingTickets();
 if (builder.Configuration.GetValue("AsTemplate", defaultValue: false))
     backend = new TemplateBackend(builder.Configuration["Data"] ?? "data", servers ?? address, address);
-#endif
-#if HEADERS
 if (builder.Configuration.GetValue("Headers", defaultValue: false)) builder.Services.AddUserHeader();
-#endif
 
 using var reloads = builder.Configuration.GetValue("Reloads", defaultValue: false)
     ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, Reload)
@@ -54,8 +49,7 @@ builder.Services.AddAkka("wallets", akka =>
     if (builder.Configuration["Hocon"] is { } hocon) akka.AddHocon(hocon, HoconAddMode.Prepend);
     Release.AddSerializer(akka);
     backend.AddTo(akka);
-    Func<string, Props> wallet = hasEntities ? WalletEntity.Create : Wallet.Create;
-    akka.WithShardRegion<Wallet>("wallets", wallet, Wallet.Extractor, new ShardOptions());
+    akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions());
     additions.AddTo(akka);
     if (hasCounters)
         akka.WithShardRegion<Counter>("counters", Counter.Create, Counter.Extractor, new ShardOptions());
@@ -79,7 +73,7 @@ app.MapGet("/members", (ActorSystem system) => Akka.Cluster.Cluster.Get(system).
     .Select(member => $"{member.UniqueAddress}"));
 app.MapGet("/additions", (HttpRequest request) => additions.UseAsync(request.HttpContext.RequestServices));
 app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
-    hasEntities ? WalletEntity.DepositAsync(wallets.ActorRef, deposit) : AskAsync<Receipt>(wallets, deposit));
+    AskAsync<Receipt>(wallets, deposit));
 app.MapGet("/wallets/{id}/process", (string id, IRequiredActor<Wallet> wallets) =>
     AskAsync<int>(wallets, new Locate(id)));
 app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.QueriesOf(system)
@@ -87,15 +81,10 @@ app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.Qu
     .Select(stored => (Deposited)stored.Event)
     .RunWith(Sink.Seq<Deposited>(), system.Materializer()));
 if (hasCounters) app.MapCounters(backend);
-#if AGGREGATES
 if (hasAggregates) app.MapAggregates(backend);
 if (adds.Contains("couriers")) app.MapCouriers();
 if (adds.Contains("awaiting")) app.MapCounter<AwaitingCounter>("awaiting", AwaitingCounter.Name, backend);
 if (adds.Contains("awaiting-tickets")) app.MapTickets<AwaitingTickets>();
-#endif
-#if HEADERS
-if (hasAggregates) app.MapUsers();
-#endif
 
 // The input closes when the campaign dies.
 new Thread(() =>

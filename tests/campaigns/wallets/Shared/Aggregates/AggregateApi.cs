@@ -39,7 +39,8 @@ internal static class AggregateApi
         counter.MapGet("/process", (string id, IAggregateClient<T> counters, HttpContext http) =>
             AnswerAsync(counters.ExecuteAsync(id, new GetProcess()), http));
         counter.MapGet("/journal", (string id, ActorSystem system) =>
-            CounterApi.ReadJournalAsync(backend, system, $"{name}-{id}"));
+            CounterApi.CatchUpAsync(backend, system, $"{name}-{id}", CounterState.Zero));
+        counter.MapGet("/users", UsersAsync<T>);
     }
 
     public static void MapTickets<T>(this WebApplication app)
@@ -63,6 +64,7 @@ internal static class AggregateApi
                 AnswerAsync(all.ExecuteAsync(id, new WakeArchives(count)), http));
         courier.MapGet("", (string id, IAggregateClient<Courier> all, HttpContext http) =>
             AnswerAsync(all.QueryAsync(id, new GetCourier()), http));
+        courier.MapGet("/users", UsersAsync<Courier>);
 
         app.MapPost("/archives/{id}", (string id, IAggregateClient<Archive> all, HttpContext http) =>
             AnswerAsync(all.ExecuteAsync(id, new Fill()), http));
@@ -74,22 +76,18 @@ internal static class AggregateApi
         app.MapGet("/version", () => Results.Json(typeof(Aggregate).Assembly.GetName().Version?.ToString(3)));
     }
 
-#if HEADERS
     public static void AddUserHeader(this IServiceCollection services) =>
         services.AddHttpContextAccessor().AddEventHeaders(root => new()
         {
             ["user"] = root.GetRequiredService<IHttpContextAccessor>().HttpContext?.Request.Headers["User"],
         });
 
-    public static void MapUsers(this WebApplication app) => app.MapGet("/aggregates/{id}/users", UsersAsync);
-
     // Akka.Persistence.Sql brings System.Linq.Async, which makes LINQ's operators ambiguous here.
-    private static async IAsyncEnumerable<string?> UsersAsync(
-        string id, IAggregateClient<CounterAggregate> counters)
+    private static async IAsyncEnumerable<string?> UsersAsync<T>(string id, IAggregateClient<T> aggregates)
+        where T : Aggregate
     {
-        await foreach (var one in counters.ReadEventsAsync(id)) yield return one.Headers["user"];
+        await foreach (var one in aggregates.ReadEventsAsync(id)) yield return one.Headers["user"];
     }
-#endif
 
     private static string? KeyOf(HttpContext http) => http.Request.Headers["Idempotency-Key"];
 
