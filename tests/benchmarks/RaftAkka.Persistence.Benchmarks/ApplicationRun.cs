@@ -21,24 +21,24 @@ internal static class ApplicationRun
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Three copies with RaftAkka's entities, typed values, ids and the template's runtime
-    /// settings. The others have plain actors and Akka's JSON. One system runs at a time.
+    /// Three copies with RaftAkka, typed values and the template's runtime settings. The others have
+    /// Akka's JSON. One system runs at a time.
     /// </summary>
     /// <param name="rounds">In each round, all systems take a turn.</param>
     /// <param name="otherBuilds">A folder like that of <c>WALLETS</c>, for one more system.</param>
     public static async Task RunAsync(int rounds, string? otherBuilds)
     {
-        const string Ours = "RaftAkka with ids";
+        const string Ours = "RaftAkka";
         var defaults = new PairedFigures(Ours, "Akka.Cluster and PostgreSQL");
         var alike = new PairedFigures(Ours, "the same with the template's runtime settings");
-        var other = new PairedFigures(Ours, "plain actors of the other build");
+        var other = new PairedFigures(Ours, "the other build, with Akka's JSON");
         List<PairedFigures> tables = [defaults, alike];
         List<Func<Task>> systems =
         [
             () => MeasureStockAsync(defaults, hasRuntimeSettings: false),
             () => MeasureStockAsync(alike, hasRuntimeSettings: true),
             () => MeasureAsync(
-                postgres: null, setup => new(setup.WithTemplateRuntime(), TypedRelease, "entities"),
+                postgres: null, setup => new(setup.WithTemplateRuntime(), TypedRelease),
                 (row, value) => tables.ForEach(table => table.Add(row, isLeft: true, value))),
         ];
         if (otherBuilds is not null)

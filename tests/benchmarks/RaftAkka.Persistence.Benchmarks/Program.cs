@@ -20,8 +20,6 @@ const string Usage = """
       aggregate-messages [ROUNDS]
                                 messages a second between its aggregates (default: 5)
       aggregate-deploy          its first minute after a deploy, with 10,000 aggregates of 1,000 events
-      entities [ROUNDS] [DIR]   the CPU time of the wallets' entities: commands with and without ids, reads
-                                with and without confirmation, and beside the builds in DIR (default: 7)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
@@ -61,9 +59,6 @@ switch (args)
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);
-        return 0;
-    case ["entities", ..] when args.Length <= 3 && Number(1, 7) is > 0 and var rounds:
-        await EntityRun.RunAsync(rounds, args.ElementAtOrDefault(2));
         return 0;
     case ["serializer", ..] when args.Length <= 2 && Number(1, 7) is > 0 and var rounds:
         SerializerRun.Run(rounds);

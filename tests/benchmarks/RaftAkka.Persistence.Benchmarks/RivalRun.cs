@@ -117,7 +117,7 @@ internal sealed class RivalRun(CounterService service, RivalPlan plan, Action<st
 
     private async Task PrepareAsync(CounterLoad load)
     {
-        // While the others had their turns, idle entities and aggregates may have left the memory.
+        // While the others had their turns, idle aggregates may have left the memory.
         // A read may only load a copy at its own instance, whereas a write needs the aggregate's home.
         if (load is { Ids: > 1, WriteShare: > 0 }) await _callers.WriteAllAsync();
         if (load.Ids > 1) await _callers.ReadAllAsync();

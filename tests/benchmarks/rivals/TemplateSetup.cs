@@ -7,20 +7,13 @@ namespace Rivals;
 /// <summary>The actor system of the contenders on RaftAkka, as the template sets it up.</summary>
 internal static class TemplateSetup
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
-
     private const string Scheduler = "RaftAkka.Dispatch.ApplicationScheduler, RaftAkka";
 
-    public static void AddRaftAkka(
-        this WebApplicationBuilder builder, Action<AkkaConfigurationBuilder> addCounters) =>
-        builder.Services.AddAkka("shop", akka => addCounters(akka
+    public static void AddRaftAkka(this WebApplicationBuilder builder) =>
+        builder.Services.AddAkka("shop", akka => akka
             .AddHocon($"akka.scheduler.implementation = \"{Scheduler}\"", HoconAddMode.Append)
             .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<RaftLogger>())
             .WithTypedValues(typeof(TemplateSetup).Assembly)
-            .WithRaftCluster(builder.Configuration, "RaftCluster", options =>
-            {
-#if !WITHOUT_TRANSPORT_OPTION
-                options.UseRaftTransport ??= true;
-#endif
-            })));
+            .WithRaftCluster(
+                builder.Configuration, "RaftCluster", options => options.UseRaftTransport ??= true));
 }

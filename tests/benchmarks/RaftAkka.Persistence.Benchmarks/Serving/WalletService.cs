@@ -16,7 +16,7 @@ internal sealed class WalletService : IDisposable
     private readonly TimeSpan _began = DeployClock.Now;
 
     /// <summary>Starts a copy on each host.</summary>
-    public WalletService(DeploySetup setup, int release = 1, params string[] adds)
+    public WalletService(DeploySetup setup, int release = 1)
     {
         _setup = setup;
 
@@ -25,7 +25,7 @@ internal sealed class WalletService : IDisposable
         for (var copy = 0; copy < setup.Hosts.Count; copy++)
         {
             string[] command =
-                [.. setup.CommandOf(copy, release, adds), "--Jobs", "false", "--contentRoot", root];
+                [.. setup.CommandOf(copy, release), "--Jobs", "false", "--contentRoot", root];
             _copies.Start(copy, new(command) { Log = Path.Combine(setup.Folder, $"copy-{copy}.log") });
         }
     }
@@ -56,15 +56,6 @@ internal sealed class WalletService : IDisposable
             UrlOf((int)(request % _setup.Hosts.Count), "/deposits"), new { wallet, request, cents = 100 });
         var receipt = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Receipt>();
         return new(wallet, request, receipt!.Number);
-    }
-
-    /// <summary>The same for a request without a body, which may have an idempotency key.</summary>
-    public async Task SendAsync(int request, HttpMethod method, string path, string? key)
-    {
-        using var message = new HttpRequestMessage(method, UrlOf(request % _setup.Hosts.Count, path));
-        if (key is not null) message.Headers.Add("Idempotency-Key", key);
-        using var response = await _http.SendAsync(message);
-        response.EnsureSuccessStatusCode();
     }
 
     /// <summary>The requests of a wallet's events, from the journal.</summary>

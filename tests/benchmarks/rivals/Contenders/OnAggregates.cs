@@ -11,7 +11,7 @@ internal sealed class OnAggregates : IContender
 
     public void AddTo(WebApplicationBuilder builder)
     {
-        builder.AddRaftAkka(_ => { });
+        builder.AddRaftAkka();
         builder.Services.AddAggregate<CounterAggregate>("counter");
     }
 
@@ -29,6 +29,10 @@ internal sealed class OnAggregates : IContender
 public sealed record AddAmount(int Amount) : ICommand<int>;
 
 public sealed record GetTotal : IQuery<int>;
+
+public sealed record Added(int Amount);
+
+public sealed record Total(int Value);
 
 internal sealed class CounterAggregate : Aggregate<Total>
 {
