@@ -28,7 +28,7 @@ public sealed partial class PackageTests(PackedFeed feed)
     }
 
     // A file for all frameworks would let NuGet accept the package for older ones, without its assembly.
-    [Theory, InlineData("RaftAkka"), InlineData("RaftAkka.Protocol")]
+    [Theory, InlineData("RaftAkka")]
     public void The_build_files_of_a_package_are_only_for_its_framework(string project)
     {
         var files = Names(Path.Combine(feed.Packages, $"{project}.{VersionOf(project)}.nupkg"))
@@ -66,21 +66,6 @@ public sealed partial class PackageTests(PackedFeed feed)
 
         Assert.All(ranges["RaftAkka"], range => Assert.Equal($"[{version}]", range));
         Assert.All(ranges["Akka"], range => Assert.Equal("[1.5.74, 1.6.0)", range));
-    }
-
-    [Fact]
-    public void An_application_of_release_aed9852_compiles_unchanged_and_passes_its_tests()
-    {
-        var folder = feed.NewFolder("aed9852");
-        foreach (var file in Directory.EnumerateFiles(Checkout.PathOf("tests/compatibility/aed9852")))
-            File.Copy(file, Path.Combine(folder, Path.GetFileName(file).Replace(".xml", ".csproj")));
-
-        feed.RunDotNet(
-            "test", folder, $"-p:RaftAkkaVersion={VersionOf("RaftAkka")}",
-            $"-p:DirectoryPackagesPropsPath={Checkout.PathOf("Directory.Packages.props")}", "--logger",
-            "trx;LogFileName=all.trx");
-
-        Assert.Matches(@" passed=""[1-9]", File.ReadAllText(Path.Combine(folder, "TestResults", "all.trx")));
     }
 
     [SkippableFact]

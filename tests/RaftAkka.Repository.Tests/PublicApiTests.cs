@@ -53,7 +53,7 @@ public sealed class PublicApiTests
             """);
     }
 
-    internal static List<string> ApiOf(string assembly) =>
+    private static List<string> ApiOf(string assembly) =>
         Lines(Assembly.Load(assembly).GeneratePublicApi(Options));
 
     private static List<string> Lines(string text) =>

@@ -22,7 +22,7 @@ public sealed class ReleasedNamesTests
     {
         var current = CurrentNames.All().Distinct().Order(StringComparer.Ordinal).ToList();
 
-        // add-release.sh appends this file to the list.
+        // add-release.sh merges this file into the list.
         File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, "new-names.txt"), current.Except(Lines));
 
         var lost = Lines.Where(line => !line.StartsWith('#') && !IsRoute(line)).Except(current)

@@ -48,15 +48,12 @@ expect 'status 200' http PUT 'orders/apples?amount=30'
 expect 'status 409' http PUT 'orders/apples?amount=31'
 expect 'status 200' http POST orders/apples/pay
 
-# The template has customers since 0.5.0.
-if [ -f Customer.cs ]; then
-  expect 'status 200' http PUT 'orders/pears?amount=2' --json '{"customer":"ann","items":["pear"]}'
-  expect 'status 200' http POST orders/pears/pay
-  eventually '{"paidOrders":1,"spent":2}' http GET customers/ann
-  expect 'status 204' http DELETE customers/ann
-  expect 'status 404' http GET orders/pears
-  expect '{"paidOrders":0,"spent":0}' http GET customers/ann
-fi
+expect 'status 200' http PUT 'orders/pears?amount=2' --json '{"customer":"ann","items":["pear"]}'
+expect 'status 200' http POST orders/pears/pay
+eventually '{"paidOrders":1,"spent":2}' http GET customers/ann
+expect 'status 204' http DELETE customers/ann
+expect 'status 404' http GET orders/pears
+expect '{"paidOrders":0,"spent":0}' http GET customers/ann
 
 crash
 start 00:00:00
