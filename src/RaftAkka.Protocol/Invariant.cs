@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol;
 
 /// <summary>
 /// Checks conditions that must hold regardless of the network and the disks. Always active. A violation stops
 /// the node.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Invariant
+internal static class Invariant
 {
     /// <summary>Checks an invariant.</summary>
     /// <param name="condition">The condition that must hold.</param>

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace RaftAkka.Protocol;
 /// in every term. An answer to a round proves that there was no leader of a later term when the round began.
 /// </summary>
 /// <param name="Value">The number; 0 before the first round, and in answers that confirm no round.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReadRound(long Value) : IComparable<ReadRound>
+internal readonly record struct ReadRound(long Value) : IComparable<ReadRound>
 {
     /// <summary>No round.</summary>
     public static readonly ReadRound None;
@@ -40,8 +37,7 @@ public readonly record struct ReadRound(long Value) : IComparable<ReadRound>
 /// that a late answer to an old request is not taken for a new one.
 /// </summary>
 /// <param name="Value">The number.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReadId(long Value)
+internal readonly record struct ReadId(long Value)
 {
     /// <summary>The number of the next request.</summary>
     public ReadId Next => new(Value + 1);

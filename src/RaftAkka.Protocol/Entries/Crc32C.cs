@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.InteropServices;
 
 namespace RaftAkka.Protocol.Entries;
 
 /// <summary>CRC-32C (Castagnoli, RFC 3720 appendix B.4), with the processor's instruction if available.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Crc32C
+internal static class Crc32C
 {
     /// <summary>Computes the checksum of two sequences of bytes, as if they were one.</summary>
     public static uint Compute(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second) =>

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Entries;
 
 /// <summary>
 /// The kind of a log entry. The numbers are part of the wire and disk formats and are never reused. A server
 /// stops at an unknown kind: without the entry its state would differ from the others'.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum EntryKind : byte
+internal enum EntryKind : byte
 {
     /// <summary>No effect. A new leader's first entry, which also commits all earlier entries (§8).</summary>
     NoOp = 1,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace RaftAkka.Protocol.Entries;
@@ -8,8 +7,7 @@ namespace RaftAkka.Protocol.Entries;
 /// is created, and is the same on the wire and on every server's disk, including the checksum (see <see
 /// cref="RecordCodec"/>).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogEntry
+internal sealed class LogEntry
 {
     private readonly int _payloadOffset;
 

@@ -1,12 +1,10 @@
 using System.Collections;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace RaftAkka.Protocol.Entries;
 
 /// <summary>Consecutive log entries; may be empty.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogSlice : IReadOnlyList<LogEntry>
+internal sealed class LogSlice : IReadOnlyList<LogEntry>
 {
     /// <summary>No entries.</summary>
     public static readonly LogSlice Empty = new([]);

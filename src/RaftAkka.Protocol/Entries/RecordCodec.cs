@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace RaftAkka.Protocol.Entries;
 
@@ -17,8 +16,7 @@ namespace RaftAkka.Protocol.Entries;
 ///                 payload
 /// </code>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RecordCodec
+internal static class RecordCodec
 {
     /// <summary>The size of a record's header without a time, in bytes.</summary>
     public const int HeaderBytes = 28;
@@ -112,8 +110,7 @@ public static class RecordCodec
 /// <param name="Id">The term and index.</param>
 /// <param name="Kind">The number of the kind.</param>
 /// <param name="RecordBytes">The length of the whole record, including the header.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RecordHeader(EntryId Id, byte Kind, int RecordBytes)
+internal readonly record struct RecordHeader(EntryId Id, byte Kind, int RecordBytes)
 {
     /// <summary>The time in the record, in UTC; null if it has none.</summary>
     public DateTimeOffset? Time { get; init; }

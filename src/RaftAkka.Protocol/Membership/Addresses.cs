@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -9,8 +8,7 @@ namespace RaftAkka.Protocol.Membership;
 /// Server addresses in the form <c>host:port</c>. An address can be written in several ways, so code that
 /// compares or connects uses the canonical form.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Addresses
+internal static class Addresses
 {
     /// <summary>The maximum length of an address: a DNS name, a colon and a port.</summary>
     public const int LengthMax = 253 + 6;

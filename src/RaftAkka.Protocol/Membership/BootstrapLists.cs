@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>
 /// Compares the lists of members in the settings of a new cluster's servers. The winner of the first election
 /// writes its list to the log, so all lists must be the same before that.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BootstrapLists
+internal static class BootstrapLists
 {
     /// <summary>Describes how two lists differ; null if they are equal.</summary>
     /// <param name="here">This server's list.</param>

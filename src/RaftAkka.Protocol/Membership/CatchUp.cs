@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>
@@ -11,8 +9,7 @@ namespace RaftAkka.Protocol.Membership;
 /// <param name="last">The leader's last entry.</param>
 /// <param name="now">The current time.</param>
 /// <param name="electionTimeout">The minimum election timeout.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CatchUp(LogIndex last, TimeSpan now, TimeSpan electionTimeout)
+internal sealed class CatchUp(LogIndex last, TimeSpan now, TimeSpan electionTimeout)
 {
     private LogIndex _end = last;
     private TimeSpan _began = now;

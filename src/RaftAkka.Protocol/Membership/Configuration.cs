@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace RaftAkka.Protocol.Membership;
 
@@ -7,8 +6,7 @@ namespace RaftAkka.Protocol.Membership;
 /// The members of a cluster and their roles (§6). During a change of voters the configuration is joint: an
 /// election or a commit then needs a majority of the old voters and a majority of the new ones. Immutable.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Configuration
+internal sealed class Configuration
 {
     /// <summary>The maximum number of members.</summary>
     public const int MembersMax = 64;

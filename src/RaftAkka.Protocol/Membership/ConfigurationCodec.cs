@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
@@ -25,8 +24,7 @@ namespace RaftAkka.Protocol.Membership;
 /// </code>
 /// The founding id and the mark of a recovery are among the removed servers: see <see cref="FoundingId.ToRemoved"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfigurationCodec
+internal static class ConfigurationCodec
 {
     private const byte Version = 1;
 

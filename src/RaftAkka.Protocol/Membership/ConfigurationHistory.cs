@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace RaftAkka.Protocol.Membership;
 /// replaced, the previous one is in effect again. The first one, the base, comes from a snapshot or the
 /// settings.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConfigurationHistory
+internal sealed class ConfigurationHistory
 {
     // Sorted by index. The first one is the base, which is never replaced.
     private readonly List<(LogIndex Index, Configuration Configuration)> _known = [];
@@ -107,8 +104,7 @@ public sealed class ConfigurationHistory
 }
 
 /// <summary>Whether a server may campaign.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CampaignRight
+internal enum CampaignRight
 {
     /// <summary>The server must not campaign, because it is not a voter.</summary>
     None = 0,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>A part of a membership change. All parts of a change take effect together.</summary>
@@ -89,8 +87,7 @@ public enum MembershipRefusal
 }
 
 /// <summary>A leader's decision about a membership change.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record MembershipDecision
+internal abstract record MembershipDecision
 {
     /// <summary>The change is valid, and must be appended to the log.</summary>
     /// <param name="Next">The new configuration, which takes effect when it is appended.</param>

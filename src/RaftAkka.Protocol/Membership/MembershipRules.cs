@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>The rules for membership changes (§6; dissertation chapter 4).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MembershipRules
+internal static class MembershipRules
 {
     /// <summary>Decides whether a change is valid, and determines the new configuration.</summary>
     /// <param name="current">The latest configuration in the leader's log.</param>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>The choice of the target for a leadership transfer (dissertation §3.10).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TransferRule
+internal static class TransferRule
 {
     /// <summary>
     /// The best target: the other voter with the highest priority; among equals the one with the longest log,

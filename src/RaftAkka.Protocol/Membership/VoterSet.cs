@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>A set of voters, and its majorities.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VoterSet
+internal sealed class VoterSet
 {
     /// <summary>Creates a set of voters, in any order.</summary>
     /// <exception cref="ArgumentException">There are no voters, or one occurs twice.</exception>

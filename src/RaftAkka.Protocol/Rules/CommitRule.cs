@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>The rules for advancing the commit index (§5.3, §5.4.2).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CommitRule
+internal static class CommitRule
 {
     /// <summary>The new commit index of a leader.</summary>
     /// <param name="log">The leader's log.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Sessions;
@@ -9,8 +8,7 @@ namespace RaftAkka.Protocol.Rules;
 /// Checks the payload of entries from another server before they are appended. Every server applies an entry
 /// in the log, also after a restart, so an invalid entry would stop all of them.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EntryRule
+internal static class EntryRule
 {
     /// <summary>
     /// The problem of an entry; null if it is valid. The check only reads the header of each command. The

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace RaftAkka.Protocol.Rules;
 /// or damaged. Below these limits the next term and index can always be sent, so that no accepted number
 /// makes a server's own next message invalid.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Headroom
+internal static class Headroom
 {
     /// <summary>The maximum term that a server accepts and campaigns for: 2^59.</summary>
     public const long TermMax = 1L << 59;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Peers;
 
@@ -7,8 +6,7 @@ namespace RaftAkka.Protocol.Rules;
 /// <summary>
 /// Matches a leader's entries with a follower's log (§5.3, steps 2 to 4 of the receiver in figure 2).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LogMatching
+internal static class LogMatching
 {
     /// <summary>Compares a leader's entries with the follower's log.</summary>
     public static LogMatch Compare(LogTerms log, EntryId previous, LogSlice entries)
@@ -67,8 +65,7 @@ public static class LogMatching
 }
 
 /// <summary>What <see cref="LogMatching.Compare"/> found.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record LogMatch
+internal abstract record LogMatch
 {
     private LogMatch()
     {

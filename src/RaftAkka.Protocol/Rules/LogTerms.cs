@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Protocol.Entries;
 
@@ -9,8 +8,7 @@ namespace RaftAkka.Protocol.Rules;
 /// millions of entries, so that Log Matching (§5.3) needs no disk access. A snapshot replaces the entries up
 /// to a base (§7), after which only the base's term is known.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogTerms
+internal sealed class LogTerms
 {
     /// <summary>The most terms in <see cref="Outline"/>.</summary>
     internal const int OutlineMax = 16;

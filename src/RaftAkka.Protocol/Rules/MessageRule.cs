@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Messages.Peers;
 
 namespace RaftAkka.Protocol.Rules;
@@ -9,8 +8,7 @@ namespace RaftAkka.Protocol.Rules;
 /// <param name="Leader">The leader of that term, if the receiver knows it.</param>
 /// <param name="Log">The receiver's log.</param>
 /// <param name="Committed">The receiver's commit index.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReceiverState(
+internal readonly record struct ReceiverState(
     ServerId Self, Term CurrentTerm, ServerId? Leader, LogTerms Log, LogIndex Committed);
 
 /// <summary>
@@ -18,8 +16,7 @@ public readonly record struct ReceiverState(
 /// certain knowledge. They come from a member with a bug or an incompatible version, or from another program
 /// with its id. The receiver drops them, so that they affect neither its state nor its disk.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MessageRule
+internal static class MessageRule
 {
     /// <summary>Why a message is impossible; null if it is possible.</summary>
     public static string? Problem(IPeerMessage message, in ReceiverState receiver)

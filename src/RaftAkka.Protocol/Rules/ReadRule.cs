@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>The rules for reads that are not written to the log (dissertation §6.4).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ReadRule
+internal static class ReadRule
 {
     /// <summary>
     /// Whether the leader's commit index covers everything that was acknowledged in earlier terms. Before an

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>The rules for granting votes (§5.2, §5.4.1).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class VoteRule
+internal static class VoteRule
 {
     /// <summary>Whether a server votes for a candidate in its current term.</summary>
     /// <param name="state">The server's current term and vote.</param>

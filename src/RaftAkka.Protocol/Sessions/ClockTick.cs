@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Protocol.Entries;
 
@@ -19,8 +18,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// The index is sufficient, because a leader only renews sessions that its machine knows with index and
 /// token, and the entry is in the same log as the registration.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClockTick
+internal sealed class ClockTick
 {
     /// <summary>The bytes before the first session.</summary>
     public const int HeaderBytes = 21;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using RaftAkka.Protocol.Entries;
@@ -22,8 +21,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// The client's host, as seen by the server that accepted the registration. Limits on sessions apply per
 /// owner: see <see cref="SessionTable.SessionsMax"/>.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SessionOpening(SessionToken Token, string Owner)
+internal sealed record SessionOpening(SessionToken Token, string Owner)
 {
     /// <summary>The maximum length of an owner: that of a host name.</summary>
     public const int OwnerLengthMax = 253;
@@ -76,8 +74,7 @@ public sealed record SessionOpening(SessionToken Token, string Owner)
 /// </code>
 /// </summary>
 /// <param name="Session">The session.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SessionClosing(SessionId Session)
+internal sealed record SessionClosing(SessionId Session)
 {
     private const byte Version = 1;
     private const int Bytes = 25;

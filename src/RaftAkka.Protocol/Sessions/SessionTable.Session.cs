@@ -1,6 +1,6 @@
 namespace RaftAkka.Protocol.Sessions;
 
-public sealed partial class SessionTable
+internal sealed partial class SessionTable
 {
     private sealed class Session(
         SessionId id, SessionOwner owner, object writer, SequenceNumber acknowledged, PendingResults results)

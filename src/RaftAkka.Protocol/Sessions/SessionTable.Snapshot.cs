@@ -24,7 +24,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// </code>
 /// Version 1 had neither tokens nor owners.
 /// </summary>
-public sealed partial class SessionTable
+internal sealed partial class SessionTable
 {
     private const byte FormatVersion = 2;
     private const byte FormatVersionWithoutTokens = 1;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Protocol.Sessions;
@@ -8,8 +7,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// (dissertation §6.3). Only log entries change it, so it is the same on every server. Its limits are
 /// constants, because different settings would lead to different tables.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class SessionTable
+internal sealed partial class SessionTable
 {
     /// <summary>
     /// The maximum number of sessions. Beyond it, a new session replaces the least recently used session of

@@ -96,7 +96,8 @@ public sealed class ConfigurationHistoryTests
     [InlineData("b", 8, CampaignRight.Full)]
     [InlineData("o", 0, CampaignRight.None)]   // The previous change is committed, or no leader would have started the last one.
     [InlineData("x", 0, CampaignRight.None)]
-    public void A_voter_that_an_uncommitted_change_removes_can_campaign_as_a_last_resort(string server, int committed, CampaignRight right)
+    internal void A_voter_that_an_uncommitted_change_removes_can_campaign_as_a_last_resort(
+        string server, int committed, CampaignRight right)
     {
         var history = new ConfigurationHistory(LogIndex.Zero, Of("o"));
         history.OnAppended(new(3), Of("a b"));

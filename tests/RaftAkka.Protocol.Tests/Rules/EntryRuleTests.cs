@@ -11,7 +11,7 @@ public sealed class EntryRuleTests
     [InlineData(EntryKind.Configuration, "010000000000000000")]   // Nobody votes.
     [InlineData(EntryKind.NoOp, "01")]
     [InlineData((EntryKind)99, "01")]
-    public void A_payload_that_does_not_fit_its_kind_is_reported(EntryKind kind, string payload)
+    internal void A_payload_that_does_not_fit_its_kind_is_reported(EntryKind kind, string payload)
     {
         var problem = EntryRule.Problem(LogEntry.Create(Id, kind, Convert.FromHexString(payload)));
 

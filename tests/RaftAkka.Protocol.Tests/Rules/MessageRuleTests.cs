@@ -15,7 +15,7 @@ public sealed class MessageRuleTests
     private static readonly ServerId Bea = new("bea");
 
     /// <summary>A follower of Ann hears these from her.</summary>
-    public static TheoryData<string, IPeerMessage, IPeerMessage> FromItsLeader => new()
+    public static TheoryData<string, object, object> FromItsLeader => new()
     {
         { "has an entry", Append(Id(5, 6)), Append(Id(5, 5)) },
         { "has an entry", Append(Id(5, 0)), Append(Id(0, 0)) },
@@ -39,7 +39,7 @@ public sealed class MessageRuleTests
     };
 
     /// <summary>Sam leads term 5, and hears these answers.</summary>
-    public static TheoryData<string, IPeerMessage, IPeerMessage> ToTheLeader => new()
+    public static TheoryData<string, object, object> ToTheLeader => new()
     {
         { "it accepts entry 5", Accepted(5), Accepted(4) },
         { "it accepts entry 5", Accepted(5), Accepted(5, term: 4) },
@@ -51,7 +51,7 @@ public sealed class MessageRuleTests
     };
 
     /// <summary>Sam knows no leader, and hears these candidates and others.</summary>
-    public static TheoryData<string, IPeerMessage, IPeerMessage> WithoutALeader => new()
+    public static TheoryData<string, object, object> WithoutALeader => new()
     {
         { "has no last entry", Vote(6, Id(9, 6)), Vote(6, Id(9, 5)) },
         { "has no last entry", Vote(6, Id(9, 0)), Vote(6, Id(0, 0)) },
@@ -69,16 +69,16 @@ public sealed class MessageRuleTests
     };
 
     [Theory, MemberData(nameof(FromItsLeader))]
-    public void A_follower_detects_messages_that_its_leader_cannot_send(string problem, IPeerMessage wrong, IPeerMessage right) =>
-        AssertTold(problem, wrong, right, leader: Ann);
+    public void A_follower_detects_messages_that_its_leader_cannot_send(string problem, object wrong, object right) =>
+        AssertTold(problem, (IPeerMessage)wrong, (IPeerMessage)right, leader: Ann);
 
     [Theory, MemberData(nameof(ToTheLeader))]
-    public void A_leader_detects_messages_that_its_followers_cannot_send(string problem, IPeerMessage wrong, IPeerMessage right) =>
-        AssertTold(problem, wrong, right, leader: Sam);
+    public void A_leader_detects_messages_that_its_followers_cannot_send(string problem, object wrong, object right) =>
+        AssertTold(problem, (IPeerMessage)wrong, (IPeerMessage)right, leader: Sam);
 
     [Theory, MemberData(nameof(WithoutALeader))]
-    public void Every_server_detects_messages_that_no_server_can_send(string problem, IPeerMessage wrong, IPeerMessage right) =>
-        AssertTold(problem, wrong, right, leader: null);
+    public void Every_server_detects_messages_that_no_server_can_send(string problem, object wrong, object right) =>
+        AssertTold(problem, (IPeerMessage)wrong, (IPeerMessage)right, leader: null);
 
     [Fact]
     public void A_leaders_message_from_another_server_of_the_term_is_wrong()

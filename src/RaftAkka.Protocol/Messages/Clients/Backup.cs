@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Messages.Peers;
 
 namespace RaftAkka.Protocol.Messages.Clients;
@@ -13,8 +12,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
 /// </param>
 /// <param name="Group">The Raft group.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OpenBackup(ClusterId Cluster, GroupName Group) : IClusterRequest
+internal sealed record OpenBackup(ClusterId Cluster, GroupName Group) : IClusterRequest
 {
     /// <summary>
     /// The client's certificate, or its IP address without TLS. Set like <see cref="ConnectClient.Identity"/>.
@@ -36,8 +34,7 @@ public sealed record OpenBackup(ClusterId Cluster, GroupName Group) : IClusterRe
 /// <param name="Checksum">
 /// The checksum (CRC-32C) of the file without its last four bytes, which contain the checksum.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BackupOpened(ServerId Server, EntryId Last, long Bytes, uint Checksum) : IClientReply;
+internal sealed record BackupOpened(ServerId Server, EntryId Last, long Bytes, uint Checksum) : IClientReply;
 
 /// <summary>
 /// The client has the backup's file up to an offset, and requests the next chunks. Late messages and
@@ -45,8 +42,7 @@ public sealed record BackupOpened(ServerId Server, EntryId Last, long Bytes, uin
 /// the end of the file ends the backup.
 /// </summary>
 /// <param name="Offset">The number of consecutive bytes that the client has.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ContinueBackup(long Offset) : IClientRequest
+internal sealed record ContinueBackup(long Offset) : IClientRequest
 {
     /// <summary>
     /// The minimum time between two repetitions of the same chunks, so that small requests cannot cause much
@@ -60,8 +56,7 @@ public sealed record ContinueBackup(long Offset) : IClientRequest
 /// <param name="Chunk">
 /// The bytes of the chunk, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BackupChunk(long Offset, ReadOnlyMemory<byte> Chunk) : IClientReply
+internal sealed record BackupChunk(long Offset, ReadOnlyMemory<byte> Chunk) : IClientReply
 {
     /// <summary>The maximum size of a chunk: 60 KiB.</summary>
     public const int ChunkBytesMax = InstallSnapshot.ChunkBytesMax;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Runtime.CompilerServices;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Sessions;
 
@@ -20,14 +19,7 @@ public sealed record RegisterSession(long Batch, SessionToken Token) : IClientRe
 /// <param name="Batch">The number of the request.</param>
 /// <param name="Session">The index of the entry that registered the session.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientReply
-{
-    /// <summary>The constructor of release aed9852, for probes that play a server.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
-    public SessionRegistered(long Batch, SessionId Session) : this(Batch, new LogIndex(Session.Value))
-    {
-    }
-}
+public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientReply;
 
 /// <summary>
 /// A client sends commands. Answered with <see cref="BatchResults"/> or <see cref="BatchRefused"/>. The

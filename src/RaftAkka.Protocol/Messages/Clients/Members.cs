@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Clients;
@@ -14,8 +13,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// <param name="Group">The Raft group.</param>
 /// <param name="Id">The client's number for the request, which is returned with the answer.</param>
 /// <param name="Changes">The parts of the change, which take effect together or not at all.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChangeMembership(
+internal sealed record ChangeMembership(
     ClusterId Cluster, GroupName Group, long Id, IReadOnlyList<MemberChange> Changes) : IClusterRequest;
 
 /// <summary>The change is complete and committed.</summary>
@@ -23,16 +21,14 @@ public sealed record ChangeMembership(
 /// <param name="Leader">The leader that made the change.</param>
 /// <param name="Index">The index of the entry with the new configuration.</param>
 /// <param name="Members">The new configuration.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersChanged(long Id, ServerId Leader, LogIndex Index, Configuration Members) : IClientReply;
+internal sealed record MembersChanged(long Id, ServerId Leader, LogIndex Index, Configuration Members) : IClientReply;
 
 /// <summary>The server has not changed the members, or the outcome is unknown.</summary>
 /// <param name="Id">The number of the request.</param>
 /// <param name="Reason">The reason; null if the server does not lead or has lost its leadership.</param>
 /// <param name="Facts">A message for the user; may be empty.</param>
 /// <param name="View">The leader to ask instead, if it is known.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersNotChanged(long Id, MembershipRefusal? Reason, string Facts, ClusterView View) : IClientReply;
+internal sealed record MembersNotChanged(long Id, MembershipRefusal? Reason, string Facts, ClusterView View) : IClientReply;
 
 /// <summary>
 /// Requests the members of the cluster from a server's <c>sessions</c> actor. Answered with <see
@@ -42,8 +38,7 @@ public sealed record MembersNotChanged(long Id, MembershipRefusal? Reason, strin
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
 /// </param>
 /// <param name="Group">The Raft group.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AskMembers(ClusterId Cluster, GroupName Group) : IClusterRequest;
+internal sealed record AskMembers(ClusterId Cluster, GroupName Group) : IClusterRequest;
 
 /// <summary>The members of the cluster, as one server knows them. The leader's report is the most recent.</summary>
 /// <param name="Server">The answering server.</param>
@@ -53,8 +48,7 @@ public sealed record AskMembers(ClusterId Cluster, GroupName Group) : IClusterRe
 /// <param name="Members">The configuration.</param>
 /// <param name="LastIndex">The last index of the server's log.</param>
 /// <param name="Progress">The progress of the other servers; empty if the server does not lead.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersReport(
+internal sealed record MembersReport(
     ServerId Server, ClusterView View, LogIndex Index, bool IsCommitted, Configuration Members, LogIndex LastIndex,
     IReadOnlyList<MemberProgress> Progress) : IClientReply;
 

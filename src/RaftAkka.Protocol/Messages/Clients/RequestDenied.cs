@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
@@ -9,8 +7,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// </summary>
 /// <param name="Batch">The number of the request; 0 if it has none.</param>
 /// <param name="Reason">Why the request is not permitted, for the user.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RequestDenied(long Batch, string Reason) : IClientRequest
+internal sealed record RequestDenied(long Batch, string Reason) : IClientRequest
 {
     /// <summary>
     /// The commands or queries that are not permitted; empty if the reason applies to the whole request.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Clients;
@@ -10,8 +9,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
 /// </param>
 /// <param name="Group">The Raft group.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterRequest
+internal sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterRequest
 {
     /// <summary>
     /// How many clients are connected. The <c>sessions</c> actor sets it for the server, which does not know them. Not on the

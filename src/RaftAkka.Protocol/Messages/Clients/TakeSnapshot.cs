@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
@@ -11,8 +9,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
 /// </param>
 /// <param name="Group">The Raft group.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClusterRequest
+internal sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClusterRequest
 {
     /// <summary>
     /// Asks for one step of a purge instead: of all data that entries up to this one have deleted. The client
@@ -25,8 +22,7 @@ public sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : ICluster
 /// <param name="Server">The server.</param>
 /// <param name="Index">The last index in the snapshot; 0 if it failed.</param>
 /// <param name="Problem">Why the snapshot failed, for the user; empty if it succeeded.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotTaken(ServerId Server, LogIndex Index, string Problem) : IClientReply
+internal sealed record SnapshotTaken(ServerId Server, LogIndex Index, string Problem) : IClientReply
 {
     /// <summary>Whether a purge is done; the index is then the applied one. Null if it was no purge.</summary>
     internal bool? IsPurged { get; init; }

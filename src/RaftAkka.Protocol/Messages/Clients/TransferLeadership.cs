@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Clients;
@@ -13,20 +12,17 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// <param name="Group">The Raft group.</param>
 /// <param name="Id">The client's number for the request, which is returned with the answer.</param>
 /// <param name="Target">The next leader; null to let the current one choose.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TransferLeadership(ClusterId Cluster, GroupName Group, long Id, ServerId? Target) : IClusterRequest;
+internal sealed record TransferLeadership(ClusterId Cluster, GroupName Group, long Id, ServerId? Target) : IClusterRequest;
 
 /// <summary>
 /// The server has told the target to campaign, and no longer leads. An election determines the next leader.
 /// </summary>
 /// <param name="Id">The request's number.</param>
 /// <param name="Target">The target.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeadershipTransferred(long Id, ServerId Target) : IClientReply;
+internal sealed record LeadershipTransferred(long Id, ServerId Target) : IClientReply;
 
 /// <summary>The server has not transferred leadership.</summary>
 /// <param name="Id">The request's number.</param>
 /// <param name="Facts">The reason, for the user; empty if the server does not lead.</param>
 /// <param name="View">The leader to ask instead, if it is known.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeadershipNotTransferred(long Id, string Facts, ClusterView View) : IClientReply;
+internal sealed record LeadershipNotTransferred(long Id, string Facts, ClusterView View) : IClientReply;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 
@@ -15,8 +14,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Entries">The entries after <paramref name="Previous"/>; may be empty.</param>
 /// <param name="LeaderCommit">The leader's commit index.</param>
 /// <param name="Round">The leader's latest read round, which is returned with the answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AppendEntries(
+internal sealed record AppendEntries(
     MessageHeader Header, EntryId Previous, LogSlice Entries, LogIndex LeaderCommit, ReadRound Round) : IPeerMessage
 {
     /// <summary>
@@ -65,8 +63,7 @@ public sealed record AppendEntries(
 /// The duration of the vote lease: for this time after the message, by the follower's clock, it votes for no
 /// other server. 0 without a lease.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AppendAccepted(
+internal sealed record AppendAccepted(
     MessageHeader Header, LogIndex Matched, ReadRound Round, long LeaseMilliseconds = 0) : IPeerMessage
 {
     /// <summary>
@@ -127,7 +124,6 @@ public sealed record AppendAccepted(
 /// meaning in this one.
 /// </param>
 /// <param name="LeaseMilliseconds">As in <see cref="AppendAccepted"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AppendRejected(
+internal sealed record AppendRejected(
     MessageHeader Header, EntryId Rejected, EntryId Conflict, ReadRound Round, long LeaseMilliseconds = 0)
     : IPeerMessage;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -10,8 +9,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// </summary>
 /// <param name="Header">Contains the sender's current term.</param>
 /// <param name="Index">The index of the sender's latest configuration; 0 if its log has none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AskConfiguration(MessageHeader Header, LogIndex Index) : IPeerMessage;
+internal sealed record AskConfiguration(MessageHeader Header, LogIndex Index) : IPeerMessage;
 
 /// <summary>
 /// The latest configuration in the sender's log, committed or not. The receiver accepts messages from the
@@ -21,5 +19,4 @@ public sealed record AskConfiguration(MessageHeader Header, LogIndex Index) : IP
 /// <param name="Header">Contains the sender's current term.</param>
 /// <param name="Index">The index of the entry with the configuration.</param>
 /// <param name="Members">The configuration, without the removed servers.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigurationReply(MessageHeader Header, LogIndex Index, Configuration Members) : IPeerMessage;
+internal sealed record ConfigurationReply(MessageHeader Header, LogIndex Index, Configuration Members) : IPeerMessage;

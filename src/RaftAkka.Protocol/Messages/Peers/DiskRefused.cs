@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -9,8 +8,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// </summary>
 /// <param name="Header">Contains the sender's current term.</param>
 /// <param name="Disk">The refused disk. The receiver ignores a late message about an earlier disk.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DiskRefused(MessageHeader Header, DiskId Disk) : IPeerMessage
+internal sealed record DiskRefused(MessageHeader Header, DiskId Disk) : IPeerMessage
 {
     /// <summary>
     /// Whether the disk is the right one, but has lost acknowledged entries (<see

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
@@ -17,8 +15,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Chunk">
 /// The bytes of the chunk, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InstallSnapshot(
+internal sealed record InstallSnapshot(
     MessageHeader Header, EntryId Last, long Bytes, uint Checksum, long Offset, ReadOnlyMemory<byte> Chunk) : IPeerMessage
 {
     /// <summary>
@@ -43,8 +40,7 @@ public sealed record InstallSnapshot(
 /// The offset of the next expected chunk. The offset of the file's end means that the snapshot is durable and
 /// has replaced the log. Before that, any chunk may be requested again.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage
+internal sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage
 {
     /// <summary>
     /// Whether the follower stores the files of a checkpoint. Without this, an answer to such a chunk asks

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -8,8 +7,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Group">The Raft group within the cluster's nodes.</param>
 /// <param name="Sender">The sender's id.</param>
 /// <param name="Term">The sender's current term (§5.1).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId Sender, Term Term)
+internal sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId Sender, Term Term)
 {
     /// <summary>The disk with the sender's log; <see cref="DiskId.Unknown"/> if the log has no disk id.</summary>
     public DiskId Disk { get; init; }
@@ -22,8 +20,7 @@ public sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId 
 }
 
 /// <summary>A message from one server to another. Messages may be lost, delayed, duplicated or reordered.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPeerMessage
+internal interface IPeerMessage
 {
     /// <summary>The message's header.</summary>
     MessageHeader Header { get; }

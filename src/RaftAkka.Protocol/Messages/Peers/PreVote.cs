@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -10,8 +9,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Header">Contains the sender's current term, not the proposed one.</param>
 /// <param name="ProposedTerm">The term that the sender would campaign for.</param>
 /// <param name="LastLog">The sender's last entry; which the voter compares with its own (§5.4.1).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, EntryId LastLog) : IPeerMessage
+internal sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, EntryId LastLog) : IPeerMessage
 {
     /// <summary>
     /// During bootstrap: the members in the sender's settings. A server with other settings refuses. Null if
@@ -33,8 +31,7 @@ public sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, Ent
 /// <param name="Header">Contains the voter's current term.</param>
 /// <param name="ProposedTerm">The proposed term in the request.</param>
 /// <param name="Granted">Whether the voter hears no leader and would vote for the sender of the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PreVoteReply(MessageHeader Header, Term ProposedTerm, bool Granted) : IPeerMessage
+internal sealed record PreVoteReply(MessageHeader Header, Term ProposedTerm, bool Granted) : IPeerMessage
 {
     /// <summary>As in <see cref="VoteReply.Doubt"/>.</summary>
     internal Term Doubt { get; init; }

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
@@ -9,8 +7,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// </summary>
 /// <param name="Header">Contains the follower's term.</param>
 /// <param name="Id">The number of the request, which is returned with the answer.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessage;
+internal sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessage;
 
 /// <summary>
 /// The read index: the commit index of a leader that certainly had no successor when the request was sent.
@@ -21,8 +18,7 @@ public sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessag
 /// <param name="Index">
 /// The read index. A server that has applied it reflects everything that was acknowledged before the request.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex Index) : IPeerMessage
+internal sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex Index) : IPeerMessage
 {
     /// <summary>The end of the leader's log, which a doubtful follower must reach. 0 from earlier releases.</summary>
     internal LogIndex LastIndex { get; init; }
@@ -31,5 +27,4 @@ public sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex In
 /// <summary>The server does not lead, or has lost its leadership.</summary>
 /// <param name="Header">Contains the sender's term.</param>
 /// <param name="Id">The number of the request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadIndexRefused(MessageHeader Header, ReadId Id) : IPeerMessage;
+internal sealed record ReadIndexRefused(MessageHeader Header, ReadId Id) : IPeerMessage;

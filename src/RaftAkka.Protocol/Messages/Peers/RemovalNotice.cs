@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -8,8 +7,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// in answer to any message of a removed server; a duplicate has no effect.
 /// </summary>
 /// <param name="Header">Contains the sender's current term, which may differ from the receiver's.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemovalNotice(MessageHeader Header) : IPeerMessage
+internal sealed record RemovalNotice(MessageHeader Header) : IPeerMessage
 {
     /// <summary>
     /// The sender's view of the cluster, for the receiver's clients, as in <see cref="DiskRefused"/>.

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
@@ -7,5 +5,4 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// (dissertation §3.10). Not answered. Ignored if the sender is not the leader of the receiver's term.
 /// </summary>
 /// <param name="Header">Contains the leader's term.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TimeoutNow(MessageHeader Header) : IPeerMessage;
+internal sealed record TimeoutNow(MessageHeader Header) : IPeerMessage;

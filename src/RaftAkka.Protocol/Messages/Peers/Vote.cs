@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -6,8 +5,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <summary>A candidate requests a vote in the header's term (§5.2). A duplicate has no effect.</summary>
 /// <param name="Header">Contains the term of the election.</param>
 /// <param name="LastLog">The candidate's last entry; which the voter compares with its own (§5.4.1).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RequestVote(MessageHeader Header, EntryId LastLog) : IPeerMessage
+internal sealed record RequestVote(MessageHeader Header, EntryId LastLog) : IPeerMessage
 {
     /// <summary>
     /// Whether the previous leader has told the candidate to campaign. A voter then grants its vote even if
@@ -27,8 +25,7 @@ public sealed record RequestVote(MessageHeader Header, EntryId LastLog) : IPeerM
 /// </summary>
 /// <param name="Header">Contains the voter's current term.</param>
 /// <param name="Granted">Whether the voter has voted for the candidate in this term.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMessage
+internal sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMessage
 {
     /// <summary>
     /// From a doubtful voter that has voted for the candidate: the last term whose entries it may have lost.
