@@ -37,7 +37,8 @@ public sealed class RaftCluster : IExtension
     internal RaftCluster(ExtendedActorSystem system)
     {
         RequireSettings(system);
-        if (system.Settings.Setup.Get<SectionCheck>() is { HasValue: true } check) check.Value.Verify(system);
+        if (system.Settings.Setup.Get<SectionCheck>() is { HasValue: true } check)
+            check.Value.LogWarnings(system);
         var found = system.Settings.Setup.Get<NodeLocation>();
         var files = new ConfigFiles();
         var plan =

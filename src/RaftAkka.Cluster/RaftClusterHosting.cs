@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Discovery;
@@ -67,7 +66,6 @@ public static class RaftClusterHosting
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
     /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
-    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
     public static AkkaConfigurationBuilder WithRaftCluster(
         this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
         Action<RaftClusterOptions>? configure = null)

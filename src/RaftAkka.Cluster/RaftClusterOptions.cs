@@ -109,7 +109,7 @@ public sealed class RaftClusterOptions
     /// <summary>These options as a source of settings.</summary>
     internal SettingValues Values => _configured.Below(Table.ValuesOf(this));
 
-    /// <summary>Fills the options from a section, and returns what the start has to verify.</summary>
+    /// <summary>Fills the options from a section, and returns the check that warns at the start.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     internal SectionCheck Read(IConfigurationSection section, IConfiguration? root = null)
     {

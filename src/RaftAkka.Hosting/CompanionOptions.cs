@@ -35,12 +35,7 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ServerPlan Server(RaftOptions code)
     {
-        return Choose(nameof(RaftOptions), SectionOf(code.Group), code.ConfigFile, Read, plan => (
-            plan.Config,
-            string.Join(
-                ", ", plan.Settings.Cluster, plan.Settings.Group, plan.Settings.Server,
-                Path.GetFullPath(plan.Settings.DataDirectory),
-                string.Join(' ', plan.Settings.Members.Select(member => member.Address).Order()))));
+        return Plan(nameof(RaftOptions), SectionOf(code.Group), code.ConfigFile, Read, plan => plan.Config);
 
         ServerPlan? Read(IConfigurationSection? section, List<string> mistakes) => OptionPlans.Server(
             [code, section is null ? new() : new RaftOptions().Read(section, Configuration)],
@@ -53,9 +48,9 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
     public ClientPlan Client(RaftClientOptions code, Func<string, ServerPlan?> findServer)
     {
         var ofGroup = SectionOf(code.Group);
-        var chosen = Choose(
+        var chosen = Plan(
             nameof(RaftClientOptions), ofGroup?.GetSection(ConfiguredOptions.Client), code.ConfigFile, Read,
-            plan => (plan.Config, $"{plan.Settings.Cluster}, {plan.Settings.Group}"));
+            plan => plan.Config);
         if (ofGroup is not null && !TlsSettings.IsOn(chosen.Config)
             && LostTls(ofGroup, chosen.Config) is { } key)
             warn($"The client runs without TLS. {ofGroup.Path}:{key} is for a server; use Client:{key}.");
@@ -73,34 +68,28 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         }
     }
 
-    // Release 70fefb1 did not read the section, so an application that is complete without it may keep
-    // settings of its own there. They must neither stop its start, nor lead it to other data.
-    private TPlan Choose<TPlan>(
+    // A mistake in the section stops the start, with one exception that the manual promises: an application
+    // that is complete without the section may keep a secret of its own there.
+    private TPlan Plan<TPlan>(
         string owner, IConfigurationSection? section, string? fileInCode,
-        Func<IConfigurationSection?, List<string>, TPlan?> read,
-        Func<TPlan, (Config Config, string Identity)> describe)
+        Func<IConfigurationSection?, List<string>, TPlan?> read, Func<TPlan, Config> configOf)
         where TPlan : class
     {
         var mistakes = new List<string>();
-        var plan = read(section, mistakes);
-        if (!section.Exists() || read(null, []) is not { } without)
-            return plan ?? throw new RaftConfigurationException(owner, mistakes);
+        if (read(section, mistakes) is { } plan) return plan;
 
-        var (config, identity) = describe(without);
-        if (plan is not null && describe(plan).Identity == identity) return plan;
-        if (plan is not null)
-            mistakes.Add($"{section.Path} says {describe(plan).Identity}, but HOCON says {identity}.");
+        var refusal = new RaftConfigurationException(owner, mistakes);
+        var secret = section?.GetChildren().FirstOrDefault(IsSecret);
+        if (section is null || secret is null || read(null, []) is not { } without) throw refusal;
 
         // The section's file may turn TLS on, too.
+        var config = configOf(without);
         if (LostTls(section, config) is not null || (section["ConfigFile"] is not null && fileInCode is null))
-            throw new RaftConfigurationException(owner, mistakes);
+            throw refusal;
 
-        // What does not look like our secret may be the application's own, even if it is empty.
-        foreach (var key in ((string[])["Secret", "SecretFile"]).Select(section.GetSection).Where(IsSet))
-            if (!TlsSettings.IsOn(config))
-                warn($"TLS is off: {key.Path} is set, but gives no secret from 'raftakka secret'. If it is "
-                    + "meant for Raft, correct it, and restart.");
-
+        if (!TlsSettings.IsOn(config))
+            warn($"TLS is off: {secret.Path} is set, but gives no secret from 'raftakka secret'. If it is "
+                + "meant for Raft, correct it, and restart.");
         warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
             + $"have all required settings, and the section does not fit: {string.Join(' ', mistakes)}");
         return without;
@@ -113,8 +102,9 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         : LosesTls(section, hocon) ? "Tls"
         : null;
 
-    private static bool IsSet(IConfigurationSection key) =>
-        key.Exists() && SecretSettings.IsSet(HoconTree.FromText(key.Value));
+    private static bool IsSecret(IConfigurationSection key) =>
+        ((string[])["Secret", "SecretFile"]).Contains(key.Key, StringComparer.OrdinalIgnoreCase)
+        && key.Exists() && SecretSettings.IsSet(HoconTree.FromText(key.Value));
 
     private static bool HoldsSecret(string? file) => file is not null
         && SecretSettings.LooksOurs(SettingValues.OfTexts((SettingKeys.SecretFile, file)).Section);

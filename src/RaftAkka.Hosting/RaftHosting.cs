@@ -17,17 +17,9 @@ namespace RaftAkka.Hosting;
 /// are mistakes, the start fails with a <see cref="RaftConfigurationException"/> that lists them. A second server or client of the same
 /// group makes it fail with an <see cref="InvalidOperationException"/>. <see cref="RaftHealth"/> adds the health checks.
 /// <para>
-/// The application's configuration may use its section <c>Raft</c> for other things. The first rule that fits
-/// says whether it is read:
+/// If <c>AddRaft</c> or <c>AddRaftClient</c> has the same group, the section <c>Raft</c> of the application's
+/// configuration is left to that call.
 /// </para>
-/// <list type="number">
-/// <item>With <c>AddRaft</c> or <c>AddRaftClient</c> for the same group, it is left to that call.</item>
-/// <item>If code and HOCON lack a required setting, it is read, and a mistake stops the start.</item>
-/// <item>If it is valid, and agrees with them on cluster, server, members and data directory, it is
-/// read.</item>
-/// <item>If it has a secret, <c>Tls</c> or <c>ConfigFile</c> that would be lost, the start fails.</item>
-/// <item>Otherwise it is ignored, with a warning.</item>
-/// </list>
 /// </remarks>
 public static class RaftHosting
 {
@@ -42,7 +34,6 @@ public static class RaftHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
-        if (LegacyHosting.IsAskedBy(configure)) return LegacyHosting.WithServer(builder, configure);
 
         var options = new RaftOptions();
         configure(options);
@@ -72,8 +63,6 @@ public static class RaftHosting
         this AkkaConfigurationBuilder builder, Action<RaftClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        if (configure is not null && LegacyHosting.IsAskedBy(configure))
-            return LegacyHosting.WithClient(builder, configure);
 
         var options = new RaftClientOptions();
         configure?.Invoke(options);

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -56,13 +55,12 @@ public static class SharedSystemHosting
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
     /// <param name="sectionName">
-    /// The path of the section, such as <c>Raft</c>. Its keys are those of the call with a section.
+    /// The path of the section, such as <c>Raft</c>. Its keys are those that <c>AddRaft</c> reads.
     /// </param>
     /// <param name="configure">Changes the options afterwards, and sets the state machine.</param>
     /// <returns>The same builder.</returns>
     /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
     public static AkkaConfigurationBuilder WithRaftInSharedSystem(
         this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
         Action<RaftOptions> configure)
@@ -70,47 +68,6 @@ public static class SharedSystemHosting
         var section = WholeConfiguration.SectionOf(configuration, sectionName);
         ArgumentNullException.ThrowIfNull(configure);
         return builder.WithRaftInSharedSystem(options => configure(options.Read(section, configuration)));
-    }
-
-    /// <summary>Hosts a server in this actor system.</summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="section">A section with the keys of the section <c>Raft</c> of <c>AddRaft</c>.</param>
-    /// <param name="configure">Changes the options afterwards, and sets the state machine.</param>
-    /// <returns>The same builder.</returns>
-    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static AkkaConfigurationBuilder WithRaftInSharedSystem(
-        this AkkaConfigurationBuilder builder, IConfigurationSection section, Action<RaftOptions> configure)
-    {
-        ArgumentNullException.ThrowIfNull(section);
-        ArgumentNullException.ThrowIfNull(configure);
-        return builder.WithRaftInSharedSystem(options =>
-        {
-            var check = new SectionCheck(section, options.Read(section, root: null).Configured);
-            builder.WithStart((system, _) => check.Verify(system));
-            configure(options);
-        });
-    }
-
-    /// <summary>Hosts a server in this actor system.</summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="settings">The settings of the server.</param>
-    /// <param name="machine">Creates a new, empty state machine.</param>
-    /// <param name="configureRemoting">Whether to configure remoting to listen on the server's own address.</param>
-    /// <returns>The same builder.</returns>
-    /// <exception cref="RaftConfigurationException">
-    /// The settings are invalid; the message lists the mistakes.
-    /// </exception>
-    public static AkkaConfigurationBuilder WithRaftInSharedSystem(
-        this AkkaConfigurationBuilder builder, RaftNodeSettings settings, Func<IStateMachine> machine,
-        bool configureRemoting = true)
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(settings);
-        ArgumentNullException.ThrowIfNull(machine);
-
-        settings.Validate();
-        settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
-        return builder.StartServer(settings, (_, _) => settings, _ => machine(), configureRemoting);
     }
 
     /// <summary>
@@ -136,22 +93,24 @@ public static class SharedSystemHosting
 
         // A server in the same actor system shares the transport, and its certificate has to name the host.
         if (!TlsSettings.IsOn(application)) builder.WithTlsOf(plan.Config);
-        return builder.StartClient(
-            system => OptionPlans.SharedClient(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
-            options.DrainTimeout);
+        if (options.ListenOn is { } host)
+            builder.WithRemoting(new RemoteOptions { HostName = host, Port = 0 });
+        builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
+        StopSteps.DrainClients.ExtendPhase(builder, options.DrainTimeout);
+        return builder.WithStart((system, _) => NodeRuntime.Of(system).Groups.StartInside(
+            OptionPlans.SharedClient(options, system.Settings.Config, system.Name).Settings, options.DrainTimeout));
     }
 
     /// <summary>Starts a client in this actor system.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
     /// <param name="sectionName">
-    /// The path of the section, such as <c>Raft:Client</c>. Its keys are those of the call with a section.
+    /// The path of the section, such as <c>Raft:Client</c>. Its keys are those that <c>AddRaft</c> reads.
     /// </param>
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
     /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
     public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
         this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
         Action<RaftClientOptions>? configure = null)
@@ -162,39 +121,6 @@ public static class SharedSystemHosting
             options.Read(section, configuration);
             configure?.Invoke(options);
         });
-    }
-
-    /// <summary>Starts a client in this actor system.</summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="section">A section with the keys of the section <c>Raft:Client</c> of <c>AddRaft</c>.</param>
-    /// <param name="configure">Changes the options afterwards; null to leave them.</param>
-    /// <returns>The same builder.</returns>
-    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    [OverloadResolutionPriority(-1)]   // Otherwise a released call with new() and null would be ambiguous.
-    public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
-        this AkkaConfigurationBuilder builder, IConfigurationSection section,
-        Action<RaftClientOptions>? configure = null)
-    {
-        ArgumentNullException.ThrowIfNull(section);
-        return builder.WithRaftClientInSharedSystem(options =>
-        {
-            var check = new SectionCheck(section, options.Read(section, root: null).Configured);
-            builder.WithStart((system, _) => check.Verify(system));
-            configure?.Invoke(options);
-        });
-    }
-
-    /// <summary>Starts a client in this actor system.</summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="settings">The settings of the client.</param>
-    /// <param name="listenOn">The host to listen on for answers; null if remoting is already configured.</param>
-    /// <returns>The same builder.</returns>
-    public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
-        this AkkaConfigurationBuilder builder, RaftClientSettings settings, string? listenOn = null)
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(settings);
-        return builder.StartClient(_ => settings, listenOn, ClientPlan.DefaultDrainTimeout);
     }
 
     // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.
@@ -228,16 +154,6 @@ public static class SharedSystemHosting
                 .StartInside(settings, () => machine(ApplicationSystem.ServicesOf(system)));
             registry.TryRegister<RaftNode>(server.Node);
         });
-    }
-
-    private static AkkaConfigurationBuilder StartClient(
-        this AkkaConfigurationBuilder builder, Func<ActorSystem, RaftClientSettings> settings, string? listenOn,
-        TimeSpan drainTimeout)
-    {
-        if (listenOn is not null) builder.WithRemoting(new RemoteOptions { HostName = listenOn, Port = 0 });
-        builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
-        StopSteps.DrainClients.ExtendPhase(builder, drainTimeout);
-        return builder.WithStart((system, _) => NodeRuntime.Of(system).Groups.StartInside(settings(system), drainTimeout));
     }
 
     // The transport reads these from the configuration of the actor system, and not from the file of a server or client.

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
@@ -43,7 +42,6 @@ public static partial class RaftPersistenceHosting
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
     /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
-    [OverloadResolutionPriority(-2)]   // A released call with new() or null must keep its overload.
     public static AkkaConfigurationBuilder WithRaftPersistence(
         this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
         Action<RaftPersistenceOptions>? configure = null)
@@ -52,7 +50,7 @@ public static partial class RaftPersistenceHosting
         return builder.WithRaftPersistence(options =>
         {
             var check = options.Read(section, configuration);
-            builder.WithStart((system, _) => check.Verify(system));
+            builder.WithStart((system, _) => check.LogWarnings(system));
             configure?.Invoke(options);
         });
     }
@@ -75,7 +73,7 @@ public static partial class RaftPersistenceHosting
         return builder.WithRaftPersistence(options =>
         {
             var check = options.Read(section);
-            builder.WithStart((system, _) => check.Verify(system));
+            builder.WithStart((system, _) => check.LogWarnings(system));
             configure?.Invoke(options);
         });
     }

@@ -139,7 +139,7 @@ public sealed class RaftPersistenceOptions
     /// <summary>These options as a source of the journal's settings.</summary>
     internal SettingValues Values => _configured.Below(Table.ValuesOf(this));
 
-    /// <summary>Fills the options from a section, and returns what the start has to verify.</summary>
+    /// <summary>Fills the options from a section, and returns the check that warns at the start.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     internal SectionCheck Read(IConfigurationSection section, IConfiguration? root = null)
     {

@@ -153,18 +153,15 @@ public sealed class HostedSecretTests : HostedApplication
         Assert.Contains("Line 2: '(hidden)' is a key without", refused.Message, StringComparison.Ordinal);
     }
 
-    // A released application may keep a secret of its own under that key.
+    // An application may keep a secret of its own under that key.
     [Theory]
-    [InlineData("Raft:Secret", "hunter2", true)]
-    [InlineData("Raft:Secret", "", true)]
-    [InlineData("Raft:Secret:Key", "", true)]
-    [InlineData("Raft:SecretFile", "", true)]
-    [InlineData("Raft:SecretFile", "own", true)]
-    [InlineData("Raft:SecretFile", "missing", true)]
-    [InlineData("Raft:Secret", "off", false)]
-    [InlineData("Raft:Colour", "blue", false)]
-    public void An_ignored_section_with_another_kind_of_secret_warns_that_TLS_is_off(
-        string key, string value, bool warns)
+    [InlineData("Raft:Secret", "hunter2")]
+    [InlineData("Raft:Secret", "")]
+    [InlineData("Raft:Secret:Key", "")]
+    [InlineData("Raft:SecretFile", "")]
+    [InlineData("Raft:SecretFile", "own")]
+    [InlineData("Raft:SecretFile", "missing")]
+    public void An_ignored_section_with_another_kind_of_secret_warns_that_TLS_is_off(string key, string value)
     {
         File.WriteAllText(PathOf("own"), "hunter2");
         if (value is "own" or "missing") value = PathOf(value);
@@ -174,7 +171,7 @@ public sealed class HostedSecretTests : HostedApplication
 
         new CompanionOptions(host.Services, Patience.Akka, warnings.Add).Server(options);
 
-        Assert.Equal(warns, warnings.Exists(one => one.StartsWith("TLS is off", StringComparison.Ordinal)));
+        Assert.Contains(warnings, one => one.StartsWith("TLS is off", StringComparison.Ordinal));
         Assert.DoesNotContain("hunter2", string.Concat(warnings), StringComparison.Ordinal);
     }
 

@@ -39,7 +39,11 @@ public sealed class InspectedHostTests : IDisposable
             .WithActors((system, _) => system.GetRaftClient())),
         ["WithRaftInSharedSystem"] = (services, data) => services.AddPatientAkka("shop", akka => akka
             .WithRaftInSharedSystem(options => Server(options, data))
-            .WithRaftClientInSharedSystem(new() { Cluster = new("shop"), Seeds = [Address] }, null)
+            .WithRaftClientInSharedSystem(options =>
+            {
+                options.Cluster = "shop";
+                options.Seeds.Add(Address);
+            })
             .WithActors((system, _) => system.GetRaftClient())),
         ["WithRaftLease"] = (services, _) => services.AddPatientAkka("shop", akka => akka
             .AddHocon($"raft {{ cluster-id = shop, client.seeds = [\"{Address}\"] }}", HoconAddMode.Prepend)

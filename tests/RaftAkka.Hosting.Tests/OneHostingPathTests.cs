@@ -100,18 +100,17 @@ public sealed class OneHostingPathTests : HostedApplication
     }
 
     [Fact]
-    public async Task An_application_of_70fefb1_may_keep_settings_of_its_own_in_the_section()
+    public async Task A_mistake_in_appsettings_stops_the_start_also_if_code_has_all_required_settings()
     {
-        using var host = Application(
-            "WithRaft", Server, ("Raft:NodeId", "7"), ("Raft:Listen", "yes"), ("Raft:Client:Retries", "3"));
-        await host.StartAsync();
+        using var host = Application("WithRaft", Server, ("Raft:NodeId", "7"));
 
-        Assert.Null(await new KeyValueClient(ClientOf(host, "raft")).GetAsync("greeting"));
-        await host.StopAsync();
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
+
+        Assert.Contains("Raft:NodeId is not a setting", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task An_application_of_70fefb1_keeps_the_data_directory_of_its_file()
+    public async Task Appsettings_come_before_the_file()
     {
         File.WriteAllText(PathOf("n1.conf"), "raft.data-directory = from-file");
         using var host = Application("WithRaft", FromFile, ("Raft:DataDirectory", PathOf("own")));
@@ -119,7 +118,7 @@ public sealed class OneHostingPathTests : HostedApplication
 
         await new KeyValueClient(ClientOf(host, "raft")).PutAsync("greeting", "hello");
 
-        Assert.Equal((true, false), (Directory.Exists(PathOf("from-file")), Directory.Exists(PathOf("own"))));
+        Assert.Equal((false, true), (Directory.Exists(PathOf("from-file")), Directory.Exists(PathOf("own"))));
         await host.StopAsync();
 
         void FromFile(RaftOptions raft)
@@ -134,7 +133,8 @@ public sealed class OneHostingPathTests : HostedApplication
     [InlineData("Raft:ConfigFile", "tls.conf")]
     public async Task A_section_that_may_ask_for_TLS_is_never_ignored(string key, string value)
     {
-        using var host = Application("WithRaft", Server, ("Raft:NodeId", "7"), (key, value));
+        using var host = Application(
+            "WithRaft", Server, ("Raft:NodeId", "7"), ("Raft:Secret", "hunter2"), (key, value));
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
 

@@ -95,8 +95,11 @@ public sealed class OrderlyStopTests : HostedApplication
             services.AddPatientAkka("app", akka => akka.WithRaft(server).WithRaftClient());
         else
             services.AddPatientAkka("raftakka", akka => akka.WithRaftInSharedSystem(server)
-                .WithRaftClientInSharedSystem(
-                    Patience.ForClient(new() { Cluster = new("hosted"), Seeds = [Address] }), null));
+                .WithRaftClientInSharedSystem(options =>
+                {
+                    (options.Cluster, options.Tune) = ("hosted", Patience.ForClient);
+                    options.Seeds.Add(Address);
+                }));
     }
 
     private void BackedUp(RaftOptions options)

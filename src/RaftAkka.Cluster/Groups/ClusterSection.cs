@@ -36,7 +36,7 @@ internal sealed class ClusterSection
 
         var file = (files ?? new()).Load(own.Text("config-file"), mistakes);
 
-        // A released application may keep a secret of its own at the top level. ClusterPorts warns of that.
+        // An application may keep a secret of its own at the top level. ClusterPorts warns of that.
         var top = new SettingValues(application);
         Secret = SecretAmong(
             SettingValues.InSection(section), file,

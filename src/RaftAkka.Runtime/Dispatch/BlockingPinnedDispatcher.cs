@@ -7,7 +7,7 @@ namespace RaftAkka.Dispatch;
 /// <summary>
 /// Creates an <see cref="BlockingPinnedDispatcher"/> for each actor that uses it; named in <c>reference.conf</c>.
 /// </summary>
-internal class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+internal sealed class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : MessageDispatcherConfigurator(config, prerequisites)
 {
     public override MessageDispatcher Dispatcher() => new BlockingPinnedDispatcher(this);

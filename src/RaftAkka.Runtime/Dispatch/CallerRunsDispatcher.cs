@@ -5,7 +5,7 @@ using RaftAkka.AkkaInternals;
 namespace RaftAkka.Dispatch;
 
 /// <summary>Creates the shared <see cref="CallerRunsDispatcher"/>; named in <c>reference.conf</c>.</summary>
-internal class CallerRunsDispatcherConfigurator : MessageDispatcherConfigurator
+internal sealed class CallerRunsDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly CallerRunsDispatcher _dispatcher;
 
@@ -42,8 +42,7 @@ internal sealed class CallerRunsDispatcher : DispatcherBase
         Id = configurator.Config.GetString("id", "raft.dispatcher");
         (Throughput, ThroughputDeadlineTime) = MailboxThroughput.Of(configurator.Config);
         ShutDownAfter(configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1)));
-        var config = configurator.Config;
-        _isDeferred = config.GetBoolean("last", config.GetBoolean("deferred", false));   // "last" in aed9852.
+        _isDeferred = configurator.Config.GetBoolean("deferred", false);
         SpillAfter = configurator.Config.GetTimeSpan(
             "spill-after", TimeSpan.FromMilliseconds(5), allowInfinite: false);
     }

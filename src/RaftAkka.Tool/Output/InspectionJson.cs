@@ -17,8 +17,7 @@ internal static class InspectionJson
             .With("segments", report.Segments.ToJson(segment => File(segment.Name, segment.Bytes)
                 .With("first", Entry(segment.First)).With("last", Entry(segment.Last))))
             .With("snapshots", report.Snapshots.ToJson(snapshot => File(snapshot.Name, snapshot.Bytes)
-                .With("last", Entry(snapshot.Last)).With("valid", snapshot.IsValid)
-                .With("sound", snapshot.IsValid)))   // Its name in release aed9852.
+                .With("last", Entry(snapshot.Last)).With("valid", snapshot.IsValid)))
             .With("oldData", report.OldData)
             .With("leftovers", report.Leftovers.ToJson(text => text))
             .With("damages", report.Damages.ToJson(text => text));

@@ -45,7 +45,6 @@ internal static class MemberTable
             ["silentMilliseconds"] = (long)member.SilentFor.TotalMilliseconds,
         }),
         ["removed"] = members.Removed.ToJson(server => server.Value),
-        ["retired"] = members.Removed.ToJson(server => server.Value),   // Scripts for aed9852 read this name.
     };
 
     /// <summary>How far a member has caught up with the leader.</summary>

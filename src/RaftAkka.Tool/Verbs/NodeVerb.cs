@@ -93,9 +93,6 @@ internal sealed class NodeVerb
 
     private readonly Option<bool> _stopOnInputEnd = new("--stop-on-stdin-eof") { Hidden = true };
 
-    // In release aed9852 it turned on the level info, which is now the default.
-    private readonly Option<bool> _verbose = new("--verbose") { Hidden = true };
-
     private NodeVerb()
     {
     }
@@ -119,7 +116,7 @@ internal sealed class NodeVerb
             $"{program} node hocon/local.conf --port 4051 --data hocon/data/4051",
             $"{program} node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            _file, _id, _port, _address, _listen, _data, _set, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
+            _file, _id, _port, _address, _listen, _data, _set, _level, _format, _http, _etcd, _stopOnInputEnd,
         };
         verb.SetAction(result => run(new NodeArguments(
             result.GetRequiredValue(_file), result.GetValue(_id), result.GetValue(_port), result.GetValue(_data),

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -15,10 +14,6 @@ public sealed record ClusterMembers(
 {
     /// <summary>The ids of removed servers, at most 256, sorted. No new server may use them.</summary>
     public IReadOnlyList<ServerId> Removed { get; init; } = [];
-
-    /// <summary>The name of <see cref="Removed"/> in release aed9852.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IReadOnlyList<ServerId> Retired { get => Removed; init => Removed = value; }
 
     /// <summary>A summary in one line.</summary>
     public override string ToString() =>

@@ -9,7 +9,6 @@ public sealed class ConfiguredOptionsTests
     [Theory]
     [InlineData("Servers=a:1,b:1")]
     [InlineData("Servers:0=a:1 Servers:1=b:1")]
-    [InlineData("Servers:0=old:1 Servers=a:1,b:1")]
     public void The_servers_are_a_list_or_one_text(string settings) =>
         Assert.Equal(["a:1", "b:1"], Read(settings).Servers);
 
@@ -28,6 +27,7 @@ public sealed class ConfiguredOptionsTests
 
     [Theory]
     [InlineData("Servers=", "RaftCluster:Servers is empty")]
+    [InlineData("Servers:0=old:1 Servers=a:1,b:1", "RaftCluster:Servers is both a text and a list")]
     [InlineData("DataDirectory=", "RaftCluster:DataDirectory is empty")]
     [InlineData("Serverz=a:1", "Did you mean RaftCluster:Server")]
     [InlineData("Server=a:1", "RaftCluster:Server is 'a:1'. Expected a name")]

@@ -93,9 +93,8 @@ internal static class HostingWays
     {
         var (root, options) = (inputs.Configuration("Raft"), new RaftOptions());
         var application = Build(inputs, "raft", akka => akka.WithRaftInSharedSystem(
-            root.GetSection("Raft"),
+            root, "Raft",
             read => (options = inputs.Configure(read)).StateMachine = () => new KeyValueMachine()));
-        Verify(new SectionCheck(root.GetSection("Raft"), options.Configured), root, facts);
         var plan = OptionPlans.SharedServer(options, application.Config);
         facts.Add("server", plan.Settings, Config.Empty, plan.Warnings);
         facts.AddHocon(application.Config, Defaults, "raft.tls", $"{Remoting}.hostname", $"{Remoting}.port");
@@ -105,8 +104,7 @@ internal static class HostingWays
     {
         var (root, options) = (inputs.Configuration("Raft"), new RaftClientOptions());
         var application = Build(inputs, "raft", akka => akka.WithRaftClientInSharedSystem(
-            root.GetSection("Raft:Client"), read => options = inputs.Configure(read)));
-        Verify(new SectionCheck(root.GetSection("Raft:Client"), options.Configured), root, facts);
+            root, "Raft:Client", read => options = inputs.Configure(read)));
         var plan = OptionPlans.SharedClient(options, application.Config, "shop");
         facts.Add("client", plan with { Config = Config.Empty });
         facts.AddHocon(application.Config, Defaults, "raft.tls", $"{Remoting}.hostname");
@@ -117,7 +115,7 @@ internal static class HostingWays
         var root = inputs.Configuration("Raft");
         var application = Build(inputs, Journal, akka => akka.WithRaftPersistence(
             root.GetSection("Raft"), options => inputs.Configure(options)));
-        Verify(new RaftPersistenceOptions().Read(root.GetSection("Raft")), root, facts);
+        AddWarnings(new RaftPersistenceOptions().Read(root.GetSection("Raft")), root, facts);
         PlanJournal(application, facts);
     }
 
@@ -135,7 +133,7 @@ internal static class HostingWays
         var root = inputs.Configuration("Raft");
         var application = Build(inputs, ClusterPlan.Section, akka => akka.WithRaftCluster(
             root.GetSection("Raft"), options => inputs.Configure(options)));
-        Verify(application.Setup.Get<SectionCheck>().Value, root, facts);
+        AddWarnings(application.Setup.Get<SectionCheck>().Value, root, facts);
         PlanCluster(application, facts);
     }
 
@@ -173,9 +171,9 @@ internal static class HostingWays
         facts.Add("server", node.Settings, node.Config, node.Warnings);
     }
 
-    private static void Verify(SectionCheck check, IConfiguration root, PlanFacts facts)
+    private static void AddWarnings(SectionCheck check, IConfiguration root, PlanFacts facts)
     {
-        foreach (var warning in check.Verify(root)) facts.Add("log", "warning", warning);
+        foreach (var warning in check.Warnings(root)) facts.Add("log", "warning", warning);
     }
 
     private static RaftOptions ServerOptions(PlanInputs inputs) =>

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Hosting.Plans;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Plans;
@@ -17,14 +16,7 @@ public sealed class ListSettingTests : IDisposable
 
     private readonly TempFolder _folder = new();
 
-    // The variables of the environment reach all tests of this process.
-    private readonly string _section = $"S{Guid.NewGuid():N}";
-
-    public void Dispose()
-    {
-        Environment.SetEnvironmentVariable($"{_section}__Servers__0", null);
-        _folder.Dispose();
-    }
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("Servers", "Servers", One, Two), InlineData("Spares", "Spares", "n8", "n9")]
@@ -53,97 +45,31 @@ public sealed class ListSettingTests : IDisposable
             Ways("AddRaft")[0],
             $"config: Cluster=c; Server=n1; DataDirectory=d; Members=n1 | config: Members:n1={One}").All);
 
-    [Theory, InlineData("cluster server"), InlineData("journal server"), InlineData("shared server")]
-    public void With_only_a_section_a_stronger_text_wins(string name)
+    [Theory]
+    [InlineData("cluster server", $"Servers={One}", $"Servers:0={Two}")]
+    [InlineData("cluster server", $"Servers:0={Two}", $"Servers={One}")]
+    [InlineData("journal server", $"Servers={One}", $"Servers:0={Two}")]
+    public void With_only_a_section_a_text_beside_a_list_is_refused(string name, string weak, string strong)
     {
         var way = Ways(name)[0];
 
-        var plan = Plan(
-            way, $"{way.Least} | json: Servers:0={One}; Servers:1={Two} | arguments: Servers={One}");
-
-        Assert.Equal($"[{One}]", plan.All.First(one => one.Name == "Servers").Value);
-    }
-
-    [Theory, InlineData("cluster server"), InlineData("journal server"), InlineData("shared server")]
-    public void With_only_a_section_a_stronger_list_over_a_source_of_the_application_is_refused(string name)
-    {
-        var way = Ways(name)[0];
-
-        var plan = Plan(way, $"{way.Least} | config: Servers={One} | json: Servers:0={One}; Servers:1={Two}");
+        var plan = Plan(way, $"{way.Least} | config: {weak} | json: {strong}");
 
         Assert.Contains("Raft:Servers is both a text and a list", plan.Refusal, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void With_only_a_section_a_list_fills_a_weaker_empty_one()
+    public void With_only_a_section_a_list_of_servers_fills_an_empty_one()
     {
         var way = Ways("cluster server")[0];
 
-        var plan = Plan(way, $"{way.Least} | config: Spares= | json: Spares:0=n8");
+        var plan = Plan(way, $"{way.Least} | config: Servers= | json: Servers:0={One}");
 
-        Assert.Contains(("leases server", "Spares", "[n8]"), plan.All);
+        Assert.Equal($"[{One}]", plan.All.First(one => one.Name == "Servers").Value);
     }
 
     [Fact]
-    public void With_only_a_section_a_list_from_the_environment_beats_a_text_of_appsettings()
-    {
-        Environment.SetEnvironmentVariable($"{_section}__Servers__0", Two);
-        var root = new ConfigurationBuilder().AddJsonFile(Write("appsettings.json", $"\"{One}\""))
-            .AddEnvironmentVariables().Build();
-
-        var choice = ChooseWithoutRoot(root);
-
-        Assert.True(choice.TakesList);
-        Assert.Null(choice.Mistake(root));
-        Assert.Null(choice.Mistake(root: null));
-        Assert.Contains("the list applies", choice.Warning(root: null), StringComparison.Ordinal);
-    }
-
-    [Theory, InlineData($"\"{One}\"", $"[\"{Two}\",]", true), InlineData($"[\"{One}\"]", $"\"{Two}\"", false)]
-    public void With_only_a_section_the_file_of_the_environment_beats_appsettings(
-        string weak, string strong, bool takesList)
-    {
-        var name = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
-            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? "Production";
-        var root = new ConfigurationBuilder().AddJsonFile(Write("appsettings.json", weak))
-            .AddJsonFile(Write($"appsettings.{name}.json", strong)).Build();
-
-        var choice = ChooseWithoutRoot(root);
-
-        Assert.Equal(takesList, choice.TakesList);
-        Assert.Null(choice.Mistake(root));
-    }
-
-    // 0.4.0 took that text, and rightly so.
-    [Fact]
-    public void With_only_a_section_a_text_that_the_application_adds_last_beats_a_list_from_the_environment()
-    {
-        Environment.SetEnvironmentVariable($"{_section}__Servers__0", Two);
-        var root = new ConfigurationBuilder().AddEnvironmentVariables()
-            .AddInMemoryCollection([new($"{_section}:Servers", One)]).Build();
-        var options = new RaftClusterOptions();
-
-        var check = options.Read(root.GetSection(_section));
-
-        Assert.Equal([One], options.Servers);
-        Assert.Empty(check.Verify(root));
-    }
-
-    [Fact]
-    public void Outside_the_hosts_configuration_a_text_from_a_file_applies_with_a_warning()
-    {
-        var root = new ConfigurationBuilder().AddInMemoryCollection([new($"{_section}:Servers:0", One)])
-            .AddInMemoryCollection([new($"{_section}:Servers", Two)]).Build();
-        var options = new RaftClusterOptions();
-
-        var warnings = options.Read(root.GetSection(_section)).Verify(new ConfigurationBuilder().Build());
-
-        Assert.Equal([Two], options.Servers);
-        Assert.Contains("the text applies", Assert.Single(warnings), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_cluster_starts_no_server_with_the_weaker_form()
+    public async Task With_only_a_section_a_cluster_starts_no_server_with_either_form()
     {
         var root = new ConfigurationBuilder()
             .AddCommandLine([$"--R:DataDirectory={_folder["data"]}", $"--R:Servers={One}"])
@@ -154,7 +80,7 @@ public sealed class ListSettingTests : IDisposable
 
         var refused = Assert.ThrowsAny<Exception>(provider.GetRequiredService<ActorSystem>);
 
-        Assert.Contains("The list is from the stronger source", refused.ToString(), StringComparison.Ordinal);
+        Assert.Contains("is both a text and a list", refused.ToString(), StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["data"]));
     }
 
@@ -177,18 +103,6 @@ public sealed class ListSettingTests : IDisposable
 
     private static List<HostingWay> Ways(params string[] names) =>
         [.. names.Select(name => HostingWays.All.Single(way => way.Name == name))];
-
-    private string Write(string file, string servers)
-    {
-        File.WriteAllText(_folder[file], $$"""{ /* Ours. */ "{{_section}}": { "servers": {{servers}} } }""");
-        return _folder[file];
-    }
-
-    private ListChoice ChooseWithoutRoot(IConfiguration root)
-    {
-        var key = root.GetSection($"{_section}:Servers");
-        return new ListChoice(key, key.Value, root: null, new DefaultSources(_folder.Path));
-    }
 
     private PlanFacts Plan(HostingWay way, string inputs) => way.Plan(new(inputs, _folder.Path));
 }

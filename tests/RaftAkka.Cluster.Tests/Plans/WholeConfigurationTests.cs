@@ -28,7 +28,7 @@ public sealed class WholeConfigurationTests
         _akka.WithRaftCluster(root, "App:Raft", options => servers = options.Servers);
 
         Assert.Equal([Strong], servers);
-        Assert.Empty(_akka.Setups.OfType<SectionCheck>().Single().Verify(ofHost));
+        Assert.Empty(_akka.Setups.OfType<SectionCheck>().Single().Warnings(ofHost));
     }
 
     [Theory, MemberData(nameof(Forms))]
@@ -80,22 +80,6 @@ public sealed class WholeConfigurationTests
         Assert.Contains("\"App:Raft\"", refusal.Message, StringComparison.Ordinal);
     }
 
-    // Their arguments would also fit the calls with a whole configuration.
-    [Fact]
-    public void Released_calls_with_untyped_arguments_keep_their_overloads()
-    {
-        using var root = Configuration("Servers", "", "");
-
-        _akka.WithRaftClientInSharedSystem(new() { Cluster = new("shop"), Seeds = [Strong] }, "127.0.0.1");
-        _akka.WithRaftPersistence(root.GetSection("App:Raft"), null);
-        _akka.WithRaftCluster(root.GetSection("App:Raft"), null);
-        var refusal = Assert.Throws<ArgumentException>(() => _akka.WithRaftCluster(null!, Strong));
-
-        Assert.Equal([Strong], _akka.Configuration.Value.GetStringList("akka.raft-cluster.servers"));
-        Assert.Equal("dataDirectory", refusal.ParamName);
-    }
-
-    // No file, variable or argument of this process has these values.
     private static ConfigurationManager Configuration(string key, string weak, string strong)
     {
         var root = new ConfigurationManager();

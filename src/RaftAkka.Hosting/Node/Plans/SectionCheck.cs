@@ -7,8 +7,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Checks a section that a call in <c>AddAkka</c> has read. Its choices between texts and lists have to wait
-/// for the start, when the host's services have the whole configuration.
+/// Checks a section that a call in <c>AddAkka</c> has read. The warnings about its sources have to wait for
+/// the start, when the host's services have the whole configuration.
 /// </summary>
 /// <param name="section">The section.</param>
 /// <param name="found">What it has given.</param>
@@ -31,21 +31,15 @@ internal sealed class SectionCheck(
         return this;
     }
 
-    /// <summary>Verifies the choices with the host's configuration, and logs the warnings.</summary>
-    /// <exception cref="RaftConfigurationException">A choice cannot stand.</exception>
-    public void Verify(ActorSystem system)
+    /// <summary>Logs the warnings about the sources of the host's configuration.</summary>
+    public void LogWarnings(ActorSystem system)
     {
         var root = system.Settings.Setup.Get<DependencyResolverSetup>().HasValue
             ? DependencyResolver.For(system).Resolver.GetService<IConfiguration>()
             : null;
-        SettingWarnings.Log(system, Verify(root));
+        SettingWarnings.Log(system, Warnings(root));
     }
 
-    /// <summary>Verifies the choices, and returns the warnings.</summary>
-    /// <exception cref="RaftConfigurationException">A choice cannot stand.</exception>
-    public IReadOnlyList<string> Verify(IConfiguration? root)
-    {
-        SettingRules.Require(Owner, [.. found.ListMistakes(given ?? root)]);
-        return [.. found.Warnings(given ?? root)];
-    }
+    /// <summary>The warnings about the sources of a configuration.</summary>
+    public IReadOnlyList<string> Warnings(IConfiguration? root) => [.. found.Warnings(given ?? root)];
 }

@@ -13,8 +13,8 @@ internal sealed class SectionValues
     /// <summary>The mistakes, each with the path of its key.</summary>
     public List<string> Mistakes { get; } = [];
 
-    /// <summary>The keys that have items.</summary>
-    public List<ListChoice> Lists { get; } = [];
+    /// <summary>The keys whose items apply.</summary>
+    public List<IConfigurationSection> Lists { get; } = [];
 
     /// <summary>The key of the backup target, if that is empty; otherwise null.</summary>
     public IConfigurationSection? EmptyTargetKey { get; set; }
@@ -23,17 +23,10 @@ internal sealed class SectionValues
     public SettingValues Below(IEnumerable<NamedValue?> properties) =>
         SettingValues.Of(Values.Concat(properties)) with { Warnings = [.. _warnings] };
 
-    public IEnumerable<string> ListMistakes(IConfiguration? root) =>
-        Lists.Select(list => list.Mistake(root)).OfType<string>();
-
     public IEnumerable<string> Warnings(IConfiguration? root) =>
-        Lists.Select(list => list.Warning(root)).OfType<string>()
+        Lists.Select(list => ShorterList.Warning(list, root)).OfType<string>()
             .Concat(EmptyTarget.Warnings(EmptyTargetKey, root));
 
     /// <summary>Checks the order of the sources at once, for a reader with the whole configuration.</summary>
-    public void CheckSources(IConfiguration root)
-    {
-        Mistakes.AddRange(ListMistakes(root));
-        _warnings.AddRange(Warnings(root));
-    }
+    public void CheckSources(IConfiguration root) => _warnings.AddRange(Warnings(root));
 }

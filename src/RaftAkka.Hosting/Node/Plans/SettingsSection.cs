@@ -169,13 +169,24 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private string? SingleText(IConfigurationSection key) =>
         Stronger(key, key.Value is "" ? null : key.Value);
 
+    // .NET's configuration keeps a key's text and its items side by side, so the stronger one is chosen here.
     private string? Stronger(IConfigurationSection key, string? text)
     {
         if (!key.GetChildren().Any()) return text;
 
-        var choice = new ListChoice(key, text, root, new DefaultSources(Environment.CurrentDirectory));
-        found.Lists.Add(choice);
-        return choice.TakesList ? null : text;
+        if (text is not null)
+        {
+            if (ProviderOrder.Of(root, key) is not { } order)
+                Refuse(
+                    key,
+                    $"is both a text and a list ({key.Path}:0 and so on), and a section alone does not tell "
+                    + "which source is stronger. Write it in the same form in all sources, or pass the whole "
+                    + "configuration and the section's name in place of the section.");
+            else if (!order.IsListStronger(key.Path)) return text;
+        }
+
+        found.Lists.Add(key);
+        return null;
     }
 
     private HoconValue Hocon(IConfigurationSection section, Func<string, string>? respell = null)

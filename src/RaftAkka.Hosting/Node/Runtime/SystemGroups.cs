@@ -23,8 +23,6 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
     private readonly ConcurrentQueue<HostedSystem> _beside = new();
     private bool _isChecked;
 
-    public RaftClient? OnlyClient => _clients.Values.ToArray() is [var only] ? only : null;
-
     private IServiceProvider Services => ApplicationSystem.ServicesOf(application);
 
     public RaftClient? FindClient(string group) => _clients.GetValueOrDefault(group);

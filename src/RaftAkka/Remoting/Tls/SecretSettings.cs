@@ -66,7 +66,7 @@ internal static class SecretSettings
 
     /// <summary>
     /// Whether one of the two settings has, or names a file with, a text that looks like a secret. Only that
-    /// proves them ours where earlier releases have left the section to the application.
+    /// proves them ours in a section that the application may use for a secret of its own.
     /// </summary>
     public static bool LooksOurs(HoconValue? section)
     {
