@@ -1,6 +1,6 @@
-using System.Net;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
+using RaftAkka.Tool.Live;
 
 namespace RaftAkka.AspNetCore;
 
@@ -35,6 +35,11 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
         "The live page has no authorization policy, and the headers of this request say that it has come "
         + $"through a proxy. Reach the page through 'ssh -L' or 'kubectl port-forward'. {Otherwise}");
 
+    private static readonly Refusal ForeignOrigin = new(
+        StatusCodes.Status403Forbidden,
+        "The header Origin says that another web site has sent this request, and the live page gives those "
+        + "no data, whatever the application's CORS policy says. Open the page itself.");
+
     // ASP.NET Core's middleware replaces each X-Forwarded- header that it applies with an X-Original- one.
     private static readonly string[] ProxyHeaders =
         ["Forwarded", "Via", "X-Real-IP", "X-Forwarded-", "X-Original-"];
@@ -46,13 +51,23 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
         if (port is not null && connection.LocalPort != port) return OtherPort;
         if (HasPolicy(context.GetEndpoint())) return null;
         if (!isDevelopment && !HasOwnPort(context)) return NeedsPort;
-        if (!IsLoopback(connection.LocalIpAddress) || !IsLoopback(connection.RemoteIpAddress))
+        if (!LoopbackHost.Has(connection.LocalIpAddress) || !LoopbackHost.Has(connection.RemoteIpAddress))
             return NotOnLoopback;
         if (context.Request.Headers.Keys.Any(IsOfProxy)) return ThroughProxy;
 
-        // Any web site can point its own name at loopback, and then read the page in a visitor's browser.
-        return IsLocal(context.Request.Host.Host) ? null : ForeignHost;
+        return LoopbackHost.IsNamedBy(context.Request.Host.Host) ? null : ForeignHost;
     }
+
+    /// <summary>
+    /// The same for the page's data. With the application's CORS policy, another web site could read that in
+    /// an operator's browser. The page's own reads have no <c>Origin</c>, unlike those of its scripts, so a
+    /// proxy that changes <c>Host</c> does no harm.
+    /// </summary>
+    public Refusal? RefuseData(HttpContext context) =>
+        Refuse(context) ?? (HasForeignOrigin(context.Request) ? ForeignOrigin : null);
+
+    private static bool HasForeignOrigin(HttpRequest request) => request.Headers.Origin.Any(
+        origin => !$"{request.Scheme}://{request.Host}".Equals(origin, StringComparison.OrdinalIgnoreCase));
 
     // ASP.NET Core runs an endpoint with IAuthorizeData only after its middleware has accepted the request.
     // The default policy does not count, because that admits each customer who has signed in.
@@ -67,13 +82,4 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
 
     private bool HasOwnPort(HttpContext context) =>
         port is not null && ServerPorts.Of(context.RequestServices).Any(other => other != port);
-
-    private static bool IsLoopback(IPAddress? address) => address is not null
-        && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
-
-    // RFC 6761 reserves all names below localhost.
-    private static bool IsLocal(string host) =>
-        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        || host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)
-        || (IPAddress.TryParse(host, out var address) && IsLoopback(address));
 }

@@ -23,7 +23,8 @@ public static class RaftPageEndpoints
     /// with a policy that only operators meet. That call without a policy does not count. Otherwise the page
     /// serves only requests that arrive on loopback, have no header of a proxy, and whose <c>Host</c> is
     /// <c>localhost</c> or a loopback address. Outside the environment Development, it then also needs a
-    /// <paramref name="port"/> that is not the web server's only one. It answers other requests with 403.
+    /// <paramref name="port"/> that is not the web server's only one. It answers other requests with 403,
+    /// and with any policy also those that another web site sends.
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="path">The page's path.</param>
@@ -49,19 +50,21 @@ public static class RaftPageEndpoints
 
         // An output cache ignores Cache-Control, and would repeat an answer to callers that the page refuses.
         var group = endpoints.MapGroup(path).WithMetadata(new OutputCacheAttribute { NoStore = true });
-        Map("/", SendIndexAsync);
-        Map("/page/{file}", context => SendFileAsync(context, $"/page/{context.GetRouteValue("file")}"));
-        Map("/events", page.SendEventsAsync);
-        Map("/overview", page.SendOverviewAsync);
-        Map("/aggregate/{list}", page.SendLookupAsync);
+        Map("/", access.RefuseData, SendIndexAsync);
+        Map("/page/{file}", access.Refuse,
+            context => SendFileAsync(context, $"/page/{context.GetRouteValue("file")}"));
+        Map("/events", access.RefuseData, page.SendEventsAsync);
+        Map("/overview", access.RefuseData, page.SendOverviewAsync);
+        Map("/aggregate/{list}", access.RefuseData, page.SendLookupAsync);
         return group;
 
-        void Map(string pattern, RequestDelegate answer) => group.MapMethods(pattern, Reading, context =>
-        {
-            // A cache that precedes the routing has not seen the attribute.
-            context.Features.Get<IOutputCacheFeature>()?.Context.AllowCacheStorage = false;
-            return access.Refuse(context) is { } refusal ? refusal.SendAsync(context) : answer(context);
-        });
+        void Map(string pattern, Func<HttpContext, Refusal?> refuse, RequestDelegate answer) =>
+            group.MapMethods(pattern, Reading, context =>
+            {
+                // A cache that precedes the routing has not seen the attribute.
+                context.Features.Get<IOutputCacheFeature>()?.Context.AllowCacheStorage = false;
+                return refuse(context) is { } refusal ? refusal.SendAsync(context) : answer(context);
+            });
     }
 
     // The page's links are relative, so its address must end with a slash. A proxy may have changed the rest.

@@ -36,6 +36,10 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     // Otherwise one host could keep health checks out, and Kubernetes would stop the server. A proxy for all viewers needs 32.
     private const int ConnectionsPerHostMax = ConnectionsMax / 4;
 
+    private const string ForeignHost =
+        "The live page listens on loopback, so its address must name localhost or a loopback address. "
+        + "Change the host in the address, or in the proxy's header Host.";
+
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
     private readonly WebApplication _web;
@@ -77,13 +81,16 @@ internal sealed class HttpEndpoint : IAsyncDisposable
 
     /// <summary>The same for several groups, and with a journal's <see cref="LivePage.Overview"/>.</summary>
     public static async Task<HttpEndpoint> StartPageAsync(
-        string? address, List<LiveFeed> feeds, Func<Task<byte[]>>? overview) => await StartAsync(
-        address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
-        feeds, warnings: null, others: _ => { }, overview);
+        string? address, List<LiveFeed> feeds, Func<Task<byte[]>>? overview)
+    {
+        var addresses = address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address);
+        var isLocal = addresses.All(one => LoopbackHost.Has(one.Address));
+        return await StartAsync(addresses, feeds, warnings: null, others: _ => { }, overview, isLocal);
+    }
 
     private static async Task<HttpEndpoint> StartAsync(
         IReadOnlyList<IPEndPoint> addresses, List<LiveFeed> feeds, RemoteWarnings? warnings,
-        Action<WebApplication> others, Func<Task<byte[]>>? overview = null)
+        Action<WebApplication> others, Func<Task<byte[]>>? overview = null, bool isLocal = false)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, EtcdEndpoint.NoSignals>();
@@ -101,7 +108,10 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         var page = new LivePage(feeds) { Overview = overview };
         web.Use(async (context, next) =>
         {
-            if (!await page.TryAnswerAsync(context)) await next(context);
+            if (isLocal && !LoopbackHost.IsNamedBy(context.Request.Host.Host))
+                await SendAsync(context, HttpStatusCode.Forbidden, ForeignHost);
+            else if (!await page.TryAnswerAsync(context))
+                await next(context);
         });
         others(web);
         var endpoint = new HttpEndpoint(web, feeds);
@@ -144,6 +154,11 @@ internal sealed class HttpEndpoint : IAsyncDisposable
             "/health/ready" => Format(await health.ReportForClientsAsync(context.RequestAborted)),
             _ => (HttpStatusCode.NotFound, "Not found. There are /, /metrics, /health/live and /health/ready."),
         };
+        await SendAsync(context, status, text);
+    }
+
+    private static async Task SendAsync(HttpContext context, HttpStatusCode status, string text)
+    {
         context.Response.StatusCode = (int)status;
         context.Response.ContentType = "text/plain; charset=utf-8";
         await context.Response.WriteAsync($"{text}\n", context.RequestAborted);

@@ -58,6 +58,25 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
             Assert.Contains("must name localhost", await ExpectAsync(403, Public, route, ("Host", host)));
     }
 
+    [Theory]
+    [InlineData("https://other.example"), InlineData("http://localhost:1"), InlineData("null")]
+    public async Task Another_web_site_gets_no_data_although_the_applications_cors_policy_allows_it(
+        string origin)
+    {
+        await StartAsync(app =>
+        {
+            app.UseCors(policy => policy.AllowAnyOrigin());
+            app.MapRaftPage();
+        });
+
+        foreach (var route in Routes.Except(["page/page.js"]))
+            Assert.Contains("another web site", await ExpectAsync(403, Public, route, ("Origin", origin)));
+        await ExpectAsync(200, Public, "", ("Origin", $"http://127.0.0.1:{Public}"));
+
+        // Behind a proxy that changes Host, the page's own scripts look like this.
+        await ExpectAsync(200, Public, "page/page.js", ("Origin", origin));
+    }
+
     [Fact]
     public async Task A_forwarded_host_does_not_hide_a_foreign_one()
     {
@@ -254,7 +273,7 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
     {
         var builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = environment });
         builder.WebHost.UseKestrelCore().UseUrls([.. _ports.Select(port => $"http://127.0.0.1:{port}")]);
-        builder.Services.AddRouting().AddAuthentication().AddCookie();
+        builder.Services.AddRouting().AddCors().AddAuthentication().AddCookie();
         builder.Services.AddAuthorizationBuilder().AddPolicy("operators", who => who.RequireRole("operator"));
         builder.Services.AddOutputCache(cache => cache.AddBasePolicy(it => it.Expire(TimeSpan.FromDays(1))));
         _application = builder.Build();
