@@ -45,4 +45,13 @@ public static class WalletSetup
             options.Region = "wallets";     // The name of the entity's shard region.
         });
     }
+
+    public static void AddWalletsWithOpeningBalances(this IServiceCollection services)
+    {
+        services.AddAggregate<Wallet>("wallet", options =>
+        {
+            options.Region = "wallets";
+            options.OnSnapshotConflict = id => SnapshotChoice.KeepSnapshot;
+        });
+    }
 }

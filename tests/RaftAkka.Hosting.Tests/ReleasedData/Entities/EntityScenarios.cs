@@ -18,7 +18,7 @@ internal static class EntityScenarios
         Recorded("journal-entities"), Recorded("journal-entities-typed"), Recorded("journal-entities-json"),
     ];
 
-    /// <summary>Whether entities gave the fixture's answers, so that the tests in this folder read it.</summary>
+    /// <summary>Whether entities gave the fixture's answers. The tests in this folder read those.</summary>
     public static bool NeedsAggregates(string fixture) =>
         fixture.StartsWith("journal-entities", StringComparison.Ordinal);
 
