@@ -36,7 +36,7 @@ start() {
     --RaftCluster:BackupTarget=../backups >>"$log" 2>&1 &
   process=$!
   eventually 'Now listening on: ' cat "$log"
-  address=$(sed -n 's/.*Now listening on: //p' "$log")
+  address=$(grep -oPm1 'Now listening on: \K.*' "$log")   # The private port comes second.
   eventually 'status 200' http GET ready
 }
 
