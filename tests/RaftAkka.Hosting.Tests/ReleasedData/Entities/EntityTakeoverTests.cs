@@ -299,10 +299,10 @@ public sealed class EntityTakeoverTests
     private static async Task<List<Reminder>> PendingAsync(AggregateInstance application, string id) =>
         await RaftReminders.Get(application.System).ListAsync(Recipient.Entity("wallets", id)).ToListAsync();
 
-    private static Task AwaitHandledAsync(AggregateInstance application, string id) =>
+    private static Task<List<Reminder>> AwaitHandledAsync(AggregateInstance application, string id) =>
         Within.Eventually($"{id} has handled all", () => PendingAsync(application, id), all => all is []);
 
-    private static Task AwaitDegradedAsync(AggregateInstance application, string check, string named)
+    private static Task<string> AwaitDegradedAsync(AggregateInstance application, string check, string named)
     {
         var checks = application.Services.GetRequiredService<HealthCheckService>();
         return Within.Eventually(

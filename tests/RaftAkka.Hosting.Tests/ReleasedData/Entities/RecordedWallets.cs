@@ -1,4 +1,3 @@
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Compatibility;
 using RaftAkka.TestKit;
