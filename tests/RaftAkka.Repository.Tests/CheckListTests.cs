@@ -19,7 +19,6 @@ public sealed partial class CheckListTests
         ["tests/compatibility/add-release.sh"] = "It records a release, after the checks.",
         ["tests/compatibility/programs/use-template.sh"] = "It is a part of run.sh beside it.",
         ["tests/campaigns/operations/costs.sh"] = "It measures, and has no verdict.",
-        ["tests/benchmarks/rivals/build-0.6.0.sh"] = "It builds a contender of a benchmark.",
         ["tests/campaigns/year/build.sh"] = "It is a part of tests/campaigns/year/run.sh.",
         ["up.sh"] = "It is for users. reader.sh runs it, as the README's first command.",
     };
