@@ -16,4 +16,4 @@ DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayM
   DOTNET_GCgen0size=0x4000000 DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 \
   dotnet build "$tool" -c Release "${without[@]}" --nologo -v q >&2
 
-exec dotnet "$tool/bin/Release/net10.0/RaftAkka.Tool.dll" up "$@"
+exec dotnet "$tool/bin/Release/net11.0/RaftAkka.Tool.dll" up "$@"

@@ -34,8 +34,8 @@ public sealed partial class PackageTests(PackedFeed feed)
         var files = Names(Path.Combine(feed.Packages, $"{project}.{VersionOf(project)}.nupkg"))
             .Where(name => name.StartsWith("build", StringComparison.Ordinal)).ToList();
 
-        Assert.Contains($"buildTransitive/net10.0/{project}.targets", files);
-        Assert.All(files, name => Assert.StartsWith("buildTransitive/net10.0/", name, StringComparison.Ordinal));
+        Assert.Contains($"buildTransitive/net11.0/{project}.targets", files);
+        Assert.All(files, name => Assert.StartsWith("buildTransitive/net11.0/", name, StringComparison.Ordinal));
     }
 
     // Versions that only our build needs would force themselves on every application.

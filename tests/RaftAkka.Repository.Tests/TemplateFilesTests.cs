@@ -23,7 +23,7 @@ public sealed class TemplateFilesTests
     {
         var ours = VersionsIn(Checkout.Root);
         var file = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("src", project, "packages.lock.json")))!;
-        var locked = file["dependencies"]!["net10.0"]!.AsObject().Where(one => ours.ContainsKey(one.Key));
+        var locked = file["dependencies"]!["net11.0"]!.AsObject().Where(one => ours.ContainsKey(one.Key));
 
         Assert.Contains(locked, package => package.Key == "Akka");
         Assert.All(locked, package => Assert.Equal(ours[package.Key], $"{package.Value!["resolved"]}"));

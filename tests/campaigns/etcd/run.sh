@@ -57,7 +57,7 @@ run() {
 
 if [ -z "${RAFTAKKA:-}" ]; then
   [ -n "${BUILT:-}" ] || dotnet build "$root/src/RaftAkka.Tool" -c Release --nologo -v q
-  export RAFTAKKA=$root/src/RaftAkka.Tool/bin/Release/net10.0/raftakka
+  export RAFTAKKA=$root/src/RaftAkka.Tool/bin/Release/net11.0/raftakka
 fi
 
 [ $# != 0 ] || set -- clients openstack runbook users moving differential limits kubernetes failover kube-move patroni

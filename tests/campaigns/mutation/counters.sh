@@ -13,7 +13,7 @@ build=$work/Release3
 take_build() {
   dotnet build $service -c Release -p:RunAnalyzers=false --nologo -v q
   rm -rf "$build"
-  cp -rL $service/bin/Release/net10.0 "$build"
+  cp -rL $service/bin/Release/net11.0 "$build"
 }
 
 # campaign WORD...

@@ -68,12 +68,12 @@ trap 'rm -rf "$folder"' EXIT
 
 options=(-p:Configuration=Release -m:1 -v:q -nologo)
 dotnet build tests/campaigns/mutation "${options[@]}"
-runner=tests/campaigns/mutation/bin/Release/net10.0/RaftAkka.Mutation.dll
+runner=tests/campaigns/mutation/bin/Release/net11.0/RaftAkka.Mutation.dll
 for name in "${test_projects[@]}" "${story_projects[@]}"; do
   [ ! -d "$folder/$name" ] || continue
   dotnet build "tests/$name" "${options[@]}"
   mkdir "$folder/$name"
-  cp -r "tests/$name/bin/Release/net10.0/." "$runner" "$folder/$name"
+  cp -r "tests/$name/bin/Release/net11.0/." "$runner" "$folder/$name"
 done
 
 # Asks for the compiler's arguments without compiling. NonExistentFile keeps MSBuild from skipping a project that is up to date.

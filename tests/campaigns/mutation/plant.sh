@@ -22,5 +22,5 @@ plant() {
   printf '%s\n' "${source/"$3"/"$4"}" >"$2"
   dotnet build "src/$package" --no-restore --no-dependencies --nologo -v q >"$work/build" || { cat "$work/build"; exit 1; }
   unplant
-  cp "src/$package/bin/Release/net10.0/$package.dll" "$1"
+  cp "src/$package/bin/Release/net11.0/$package.dll" "$1"
 }

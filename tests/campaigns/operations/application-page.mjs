@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { openTab } from './tab.mjs';
 
 const pictures = process.argv[2] ?? 'page-pictures';
-const built = fileURLToPath(new URL('../../RaftAkka.Cluster.Tests/bin/Release/net10.0/', import.meta.url));
+const built = fileURLToPath(new URL('../../RaftAkka.Cluster.Tests/bin/Release/net11.0/', import.meta.url));
 const journalTool = `${built}RaftAkka.Persistence.Server.dll`;
 
 function start(...words) {

@@ -28,9 +28,9 @@ trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
 
 target=s3://backups/shop
 if [ "$application" = sample ]; then
-  dotnet docs/samples/Shop/bin/Release/net10.0/Shop.dll lost-volumes $target
+  dotnet docs/samples/Shop/bin/Release/net11.0/Shop.dll lost-volumes $target
 else
-  TUTORIAL_TARGET=$target dotnet test $projects/bin/Release/net10.0/RaftAkka.Repository.Tests.dll --nologo \
+  TUTORIAL_TARGET=$target dotnet test $projects/bin/Release/net11.0/RaftAkka.Repository.Tests.dll --nologo \
     --filter FullyQualifiedName~TemplateTests.The_tutorial
 fi
-src/RaftAkka.Persistence.Server/bin/Release/net10.0/raftakka-journal backups check $target
+src/RaftAkka.Persistence.Server/bin/Release/net11.0/raftakka-journal backups check $target

@@ -11,4 +11,4 @@ tar -c --exclude=bin --exclude=obj tests/campaigns/wallets | tar -x -C "$release
 dotnet build "$release/tests/campaigns/wallets/Release3" -c Release -o out/wallets/Release3 --nologo -v q
 dotnet build tests/campaigns/wallets/Release4 -c Release --nologo -v q
 rm -rf out/wallets/Release4
-cp -r tests/campaigns/wallets/Release4/bin/Release/net10.0 out/wallets/Release4
+cp -r tests/campaigns/wallets/Release4/bin/Release/net11.0 out/wallets/Release4

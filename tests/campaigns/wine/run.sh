@@ -19,7 +19,7 @@ install_dotnet() {
   download=$(mktemp -d)
   cat >"$download/packs.csproj" <<END
 <Project Sdk="Microsoft.NET.Sdk">
-  <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+  <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
   <ItemGroup>
     <PackageDownload Include="Microsoft.NETCore.App.Runtime.win-x64;Microsoft.AspNetCore.App.Runtime.win-x64" Version="[$version]" />
     <PackageDownload Include="Microsoft.NETCore.App.Host.win-x64" Version="[$version]" />
@@ -31,7 +31,7 @@ END
   rm -r "$download"
   for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
     mkdir -p "$work/shared/$framework/$version"
-    cp "$packages/${framework,,}.runtime.win-x64/$version"/runtimes/win-x64/{native,lib/net10.0}/* "$work/shared/$framework/$version"
+    cp "$packages/${framework,,}.runtime.win-x64/$version"/runtimes/win-x64/{native,lib/net11.0}/* "$work/shared/$framework/$version"
   done
   install -D -t "$work/host/fxr/$version" "$work/shared/Microsoft.NETCore.App/$version/hostfxr.dll"
   wine winecfg -v win10
@@ -46,12 +46,12 @@ write_executable() {
 export WINEPREFIX=$work/prefix WINEDEBUG=-all
 [ -d "$work/host/fxr/$version" ] || install_dotnet
 
-tool=src/RaftAkka.Tool/bin/Release/net10.0
+tool=src/RaftAkka.Tool/bin/Release/net11.0
 [ ! -d $tool ] || write_executable RaftAkka.Tool.dll $tool/raftakka.exe
 
 tests=tests/$project/bin/Release/wine
 rm -rf "$tests"
-cp -r "tests/$project/bin/Release/net10.0" "$tests"
+cp -r "tests/$project/bin/Release/net11.0" "$tests"
 cp "$packages/xunit.runner.console/$xunit"/tools/net6.0/*.dll "$tests"
 cp "$tests/$project.runtimeconfig.json" "$tests/xunit.console.runtimeconfig.json"
 write_executable xunit.console.dll "$tests/xunit.console.exe"

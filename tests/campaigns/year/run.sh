@@ -21,7 +21,7 @@ fi
 if [ -z "${YEAR_DRIVER:-}" ]; then
   project=RaftAkka.Campaigns
   flock "$work/lock" dotnet build tests/campaigns/$project -c Release -p:RunAnalyzers=false --nologo -v q
-  YEAR_DRIVER=$PWD/tests/campaigns/$project/bin/Release/net10.0/$project.dll
+  YEAR_DRIVER=$PWD/tests/campaigns/$project/bin/Release/net11.0/$project.dll
 fi
 export YEAR_BUILD YEAR_DRIVER
 

@@ -128,6 +128,6 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
         var sources = assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
             .Single(data => data.Key == "Wallets").Value!;
         var configuration = assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
-        return Path.Combine(sources, $"Release{release}", "bin", configuration, "net10.0");
+        return Path.Combine(sources, $"Release{release}", "bin", configuration, "net11.0");
     }
 }
