@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Hosting;
-using Akka.Persistence;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 
@@ -24,26 +23,6 @@ public static class ReminderSetup
         await foreach (var pending in reminders.ListAsync(newsletter)) Console.WriteLine(pending);
         await reminders.CancelAsync(newsletter, "daily");
     }
-}
-
-public sealed class Booking : ReceivePersistentActor
-{
-    private readonly Recipient _recipient;
-
-    public Booking(string id)
-    {
-        (PersistenceId, _recipient) = ($"booking-{id}", Recipient.Entity("bookings", id));
-        Command<TimeSpan>(Hold);
-        Command<Reminder>(OnExpiry);
-    }
-
-    public override string PersistenceId { get; }
-
-    private void Hold(TimeSpan time) =>
-        this.Persist("held", [ReminderChange.Schedule(_recipient, "hold", "expire", time)], Sender.Tell);
-
-    private void OnExpiry(Reminder reminder) =>
-        this.Persist("expired", [ReminderChange.Acknowledge(reminder)], Console.WriteLine);
 }
 
 public sealed class Newsletter : ReceiveActor
