@@ -62,7 +62,7 @@ public static class OrderApi
         }
         catch (AggregateCallException e) when (e.Failure == AggregateFailure.DoneWithoutAnswer)
         {
-            // A key that a PersistentEntity has stored does not say which command has used it.
+            // The answer is gone. A key from before this aggregate may belong to another command.
             var state = await GetAsync(id, orders);
             Require(command is not Pay || state.Status == OrderStatus.Paid, "That key is already used.", 422);
             return state;
