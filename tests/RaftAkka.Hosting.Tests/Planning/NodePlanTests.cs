@@ -40,7 +40,8 @@ public sealed class NodePlanTests : IDisposable
         else _builder.Services.AddPatientAkka("shop", akka => Add(akka, way, file));
         using var host = _builder.Build();
         host.Services.GetService<AkkaConfigurationBuilder>();
-        host.Services.GetService<IStartupValidator>()?.Validate();
+        if (host.Services.GetService<IAsyncStartupValidator>() is { } validator)
+            await validator.ValidateAsync();
         var before = reads.Take();
 
         await host.StartAsync();
