@@ -17,6 +17,7 @@ public sealed partial class CheckListTests
         [".ci/settings-reference"] = "It generates a page, which SettingsReferenceTests checks.",
         ["tests/compatibility/add-data.sh"] = "It generates the fixtures of a release.",
         ["tests/compatibility/add-release.sh"] = "It records a release, after the checks.",
+        ["tests/compatibility/sources.sh"] = "It is a part of the scripts that build a release.",
         ["tests/compatibility/programs/use-template.sh"] = "It is a part of run.sh beside it.",
         ["tests/campaigns/operations/costs.sh"] = "It measures, and has no verdict.",
         ["tests/campaigns/year/build.sh"] = "It is a part of tests/campaigns/year/run.sh.",

@@ -10,13 +10,13 @@ here=$(realpath "$(dirname "$0")")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 if [ ! -d "$sources" ]; then
-  git -C "$here/../.." archive --prefix=sources/ "$sources" | tar -x -C "$work"
+  "$here/sources.sh" "$sources" "$work/sources"
   sources=$work/sources
 fi
 
 cp -r "$here/writer" "$work"
 mv "$work/writer/Writer.xml" "$work/writer/Writer.csproj"
-dotnet run -c Release --project "$work/writer" -p:RunAnalyzers=false \
+dotnet run -c Release --project "$work/writer" -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false \
   -p:ReleaseName="$name" -p:ReleaseSources="$(realpath "$sources")" \
   -p:Samples="$(realpath "$here/../../docs/samples")" -- "$work/data" "$name"
 mkdir -p "$here/data"

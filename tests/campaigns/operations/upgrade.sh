@@ -14,13 +14,13 @@ if [[ $# -gt 1 || ${1:-} = -* ]]; then echo "usage: $0 [--short] [COMMIT | EXECU
 # build COMMIT FOLDER: builds as cheaply as up.sh does. The folder appears only when it is complete.
 build() {
   local tool=$work/sources/src/RaftAkka.Tool unfinished
-  git -C "$root" archive --prefix=sources/ "$1" | tar -x -C "$work"
+  "$root/tests/compatibility/sources.sh" "$1" "$work/sources"
   dotnet build "$tool" -c Release --nologo -v quiet -p:RunAnalyzers=false -p:Nullable=annotations \
     -p:NuGetAudit=false -p:GenerateDocumentationFile=false -p:DebugType=none -p:ProduceReferenceAssembly=false
 
   mkdir -p "$(dirname "$2")"
   unfinished=$(mktemp -d "$2.XXXXXX")
-  cp -r "$tool/bin/Release/net10.0/." "$unfinished"
+  cp -r "$tool"/bin/Release/*/. "$unfinished"
   mv -T "$unfinished" "$2" 2>/dev/null || rm -r "$unfinished"   # Another run was faster.
 }
 

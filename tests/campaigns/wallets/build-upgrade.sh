@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../../.."
 
 release=$(mktemp -d)
 trap 'rm -rf "$release"' EXIT
-git archive 513d23fc | tar -x -C "$release"
+tests/compatibility/sources.sh 513d23fc "$release"
 tar -c --exclude=bin --exclude=obj tests/campaigns/wallets | tar -x -C "$release"
 dotnet build "$release/tests/campaigns/wallets/Release3" -c Release -o out/wallets/Release3 --nologo -v q
 dotnet build tests/campaigns/wallets/Release4 -c Release --nologo -v q

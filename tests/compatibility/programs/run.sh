@@ -37,6 +37,15 @@ prepare_nuget() {
   cp "$root/src/RaftAkka.Templates/content/nuget.config" "$work"
 }
 
+# The upgrade step that each program needs: today's target framework, and Microsoft's packages for it.
+upgrade_dotnet() {
+  local version
+  version=$(grep -oP '"Microsoft.Extensions.Hosting" Version="\K[^"]+' Directory.Packages.props) &&
+    sed -i -E "/\"Microsoft\.(Extensions|EntityFrameworkCore|Data)\./s/Version=\"[0-9.]+\"/Version=\"$version\"/" \
+      "$old/Directory.Packages.props" &&
+    echo "-p:TargetFramework=$(dotnet msbuild src/RaftAkka -getProperty:TargetFramework)" >"$old/Directory.Build.rsp"
+}
+
 build() {
   dotnet build "$@" -c Release -m:1 -v q --nologo -p:RunAnalyzers=false -p:NuGetAudit=false \
     -p:CustomAfterDirectoryBuildTargets="$here/Old.targets" -p:OldRoot="$old" -p:RaftAkkaVersion="$version"
@@ -164,8 +173,9 @@ table=() status=0
 for line in "${releases[@]}"; do
   read -r release commit <<<"$line"
   old=$work/$release
-  mkdir "$old" && git archive "$commit" | tar -x -C "$old" ||
+  "$here/../sources.sh" "$commit" "$old" ||
     fail "The git history lacks release $release ($commit). Run 'git fetch --unshallow'." || exit 2
+  upgrade_dotnet || exit 1
 
   for part in "${parts[@]}"; do
     echo "== $release $part"
