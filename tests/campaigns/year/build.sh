@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds what a year needs: both tools, and eight releases of the template's application, from packed feeds.
+# Builds what a year needs: both tools, and six releases of the template's application, from packed feeds.
 # It prints the folder that has them. If that folder has a build of the same sources, it builds nothing.
 #
 #   tests/campaigns/year/build.sh WORK
@@ -7,10 +7,7 @@ set -eu -o pipefail
 work=$(realpath -m "$1")
 cd "$(dirname "$0")/../../.."
 clone=$PWD here=$PWD/tests/campaigns/year
-old_commit=460a43d6
-
-# 0.6.0 has the last template with entities. Aggregates cannot replace actors in a rolling deploy.
-entities_commit=1783075d
+old_commit=513d23fc
 
 hash_of() { git ls-files -z --cached --others --exclude-standard "$@" | xargs -0 cat | git hash-object --stdin | cut -c1-12; }
 typed() { echo "\$ $*"; "$@"; }
@@ -30,15 +27,15 @@ new_application() {
   typed dotnet new raftakka -o "$2/Shop" --no-update-check --debug:custom-hive "$2/templates"
 }
 
-# add_audit APP TEXT: the projection is registered before that text of Program.cs.
 add_audit() {
-  local app=$1
+  local app=$1 end_of_akka=$');\n\n// Events are stored under the name'
   cp "$here/Audit.cs" "$app"
   edit "$app/Program.cs" 'using RaftAkka.Hosting;' $'using RaftAkka.Cluster.Projections;\nusing RaftAkka.Hosting;'
-  edit "$app/Program.cs" "$2" ".WithProjection<Sales>(\"sales\")$2"
+  edit "$app/Program.cs" "$end_of_akka" ".WithProjection<Sales>(\"sales\")$end_of_akka"
   edit "$app/Program.cs" 'app.Run();' $'app.MapAudit();\napp.Run();'
 }
 
+# An event gets another name and a new member.
 change_event() {
   local app=$1
   sed -i 's/\bPlaced\b/OrderPlaced/' "$app"/{Order,OrderList}.cs
@@ -47,12 +44,14 @@ change_event() {
     '[RaftAkka.Typed.StoredName("Placed")] public sealed record OrderPlaced(int Amount, string Currency = "EUR")'
 }
 
+# The view gets the tutorial's new column.
 change_view() {
   local app=$1
   edit "$app/OrderList.cs" 'public int Amount { get; init; }' 'public int Amount { get; init; } public int Points { get; init; }'
   edit "$app/OrderList.cs" 'Amount = placed.Amount,' 'Amount = placed.Amount, Points = placed.Amount / 10,'
 }
 
+# A customer's state gets a member that its old events add to. Its snapshots lack it.
 change_state() {
   local app=$1
   edit "$app/Customer.cs" 'int PaidOrders, long Spent)' 'int PaidOrders, long Spent, long Points = 0)'
@@ -81,72 +80,42 @@ var app = builder.Build();'
 # publish FOLDER NUMBER. The year starts a hundred processes, so it pays to precompile them.
 publish() {
   NUGET_PACKAGES=$work/nuget typed dotnet publish "$1/Shop/app" -v q --use-current-runtime -p:PublishReadyToRun=true \
-    -o "$1/releases/$2"
+    -p:RollForward=Major -o "$1/releases/$2"
 }
 
 build_old() {
-  mkdir -p "$old/sources"
-  git archive $old_commit | tar -x -C "$old/sources"
+  tests/compatibility/sources.sh $old_commit "$old/sources"
   new_application "$old/sources" "$old"
-  add_audit "$old/Shop/app" '.WithShardRegion<Order>'
+  add_audit "$old/Shop/app"
   publish "$old" 1
   rm -r "$old/sources"
 }
 
 build_new() {
-  local app=$new/Shop/app tool change
+  local app=$new/Shop/app tool change number=2
   for tool in RaftAkka.Tool RaftAkka.Persistence.Server; do
     typed dotnet publish src/$tool -c Release -p:RunAnalyzers=false -v q -o "$new/tools/$tool"
   done
   new_application "$clone" "$new"
-  mkdir "$new/aggregates"
-  mv "$app"/*.cs "$new/aggregates"
-  git archive $entities_commit:src/RaftAkka.Templates/content/app '*.cs' | tar -x -m -C "$app"
-  edit "$app/Program.cs" '// Without a directory,' \
-    $'options.UseRaftTransport ??= true;\n// Without a directory,'
-  add_audit "$app" '.WithShardRegion<Order>'
+  add_audit "$app"
   mkdir "$new/releases" "$new/template"
   ln -s "$old/releases/1" "$new/releases/1"
 
   # NuGet would take another commit's packages of the same version from its cache.
   rm -rf "$work"/nuget/raftakka*
 
-  # 2: the code of release 1, with the present packages.
+  # Release 2 is the code of release 1, with the present packages.
   mv "$app"/*.cs "$new/template"
   cp "$old"/Shop/app/*.cs "$app"
-  publish "$new" 2
+  publish "$new" $number
 
-  # 3: the template of 0.6.0 with our transport. It adds the customers, reads typed values,
-  # and still writes Akka's JSON.
-  cp "$new"/template/*.cs "$app"
-  edit "$app/Program.cs" 'WithTypedValues(typeof(Order).Assembly)' \
-    'WithTypedValues(new RaftAkka.Typed.TypedValueOptions(typeof(Order).Assembly) { ReadOnly = true })'
-  # The plain actors of release 2 cannot take a command with an id.
-  edit "$app/OrderApi.cs" 'command, key ?? EntityCommandId.New(), AskTimeout' 'command, AskTimeout'
-  publish "$new" 3
-
-  # 4: it writes typed values, and gives its commands ids.
-  cp "$new"/template/{Program,OrderApi}.cs "$app"
-  publish "$new" 4
-
-  # 5: an event gets another name and a new member.
-  change_event "$app"
-  publish "$new" 5
-
-  # 6: the view gets the tutorial's new column.
-  change_view "$app"
-  publish "$new" 6
-
-  # 7: a customer's state gets a member that its old events add to. Its snapshots lack it.
-  change_state "$app"
-  publish "$new" 7
-
-  # 8: the present template with those three changes and headers. Its aggregates take over from the entities.
+  # The others are the present template, and each has one more change.
   rm "$app"/*.cs
-  cp "$new"/aggregates/*.cs "$app"
-  add_audit "$app" $');\n\n// Events are stored under the name'
-  for change in change_event change_view change_state add_headers; do $change "$app"; done
-  publish "$new" 8
+  cp "$new"/template/*.cs "$app"
+  for change in change_event change_view change_state add_headers; do
+    $change "$app"
+    publish "$new" $((++number))
+  done
   rm -r "$app"/{bin,obj}
 }
 

@@ -75,8 +75,6 @@ internal sealed class YearRun(ShopSite site, int seed)
         var clock = Stopwatch.StartNew();
         var faultsBefore = _faults;
 
-        // A new entity is used only after its rollout.
-        if (site.Release >= ReleaseSteps.WithCustomers) site.Load.Customers = ["ann", "bob", "cleo"];
         site.Load.Resume();
         await site.Load.AwaitSuccessesAsync(20);
         await step.RunAsync(site, YearPlan.RandomOf(step, seed));
@@ -118,7 +116,7 @@ internal sealed class YearRun(ShopSite site, int seed)
     {
         var lost = site.LostInstance;
         site.LostInstance = null;
-        if (lost is null || site.Release < ReleaseSteps.WithCommandIds) return;
+        if (lost is null) return;
 
         var toOthers = answers.Where(answer => answer.Instance != lost.Index).ToList();
         var failed = toOthers.Count(answer => answer.Failure is not null);

@@ -30,7 +30,7 @@ internal sealed class BookedRequest(DateTime sent)
         $"{Effect} (sent {sent:HH:mm:ss.fff}, acknowledged {Acknowledged?.ToString("HH:mm:ss.fff", null)})";
 }
 
-internal sealed record BookedOrder(string Id, int Amount, string? Customer, BookedRequest Placing)
+internal sealed record BookedOrder(string Id, int Amount, string Customer, BookedRequest Placing)
 {
     public BookedRequest? Payment { get; set; }
 
@@ -65,9 +65,9 @@ internal sealed class OrderBook
     /// <summary>Requests that were sent after this moment have headers; null before that release.</summary>
     public DateTime? HeadersSince { get; set; }
 
-    public string[] Customers => [.. Orders.Select(order => order.Customer).OfType<string>().Distinct()];
+    public string[] Customers => [.. Orders.Select(order => order.Customer).Distinct()];
 
-    public BookedOrder Add(int amount, string? customer, DateTime now)
+    public BookedOrder Add(int amount, string customer, DateTime now)
     {
         lock (_orders)
         {

@@ -1,6 +1,6 @@
 namespace RaftAkka.Campaigns.Year.Checking;
 
-/// <summary>Compares entities, reminders, the projection and the views with the record of requests.</summary>
+/// <summary>Compares states, reminders, the projection and the views with the record of requests.</summary>
 internal sealed class ShopChecker(OrderBook book, ShopState seen)
 {
     /// <summary>How long a reminder may still be pending after its time.</summary>
@@ -14,7 +14,7 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
     /// <summary>Each difference, in a sentence.</summary>
     public string[] Faults() =>
     [
-        .. _orders.Select(FaultOfEntity).OfType<string>(),
+        .. _orders.Select(FaultOfOrder).OfType<string>(),
         .. FaultsOfReminders(),
         .. FaultsOfCustomers(),
         .. FaultsOfSales(),
@@ -38,22 +38,23 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
     private bool WasPaid(BookedOrder order) =>
         order.IsErased ? order.Payment?.Effect == RequestEffect.Present : StatusOf(order) == SeenStatus.Paid;
 
-    private string? FaultOfEntity(BookedOrder order)
+    private string? FaultOfOrder(BookedOrder order)
     {
-        var entity = seen.Orders.GetValueOrDefault(order.Id);
-        var shown = $"The entity {order.Id} shows {entity?.ToString() ?? "nothing"}";
-        if (order.IsErased) return entity is null ? null : $"{shown}, but it was erased.";
-        if (!order.Placing.Allows(entity is not null)) return $"{shown}, but its placing is {order.Placing}.";
-        if (entity is null) return null;
+        var aggregate = seen.Orders.GetValueOrDefault(order.Id);
+        var shown = $"The aggregate {order.Id} shows {aggregate?.ToString() ?? "nothing"}";
+        if (order.IsErased) return aggregate is null ? null : $"{shown}, but it was erased.";
+        if (!order.Placing.Allows(aggregate is not null))
+            return $"{shown}, but its placing is {order.Placing}.";
+        if (aggregate is null) return null;
 
-        if (entity.Amount != order.Amount || entity.Customer != order.Customer)
+        if (aggregate.Amount != order.Amount || aggregate.Customer != order.Customer)
             return $"{shown}, but it was placed with {order.Amount} for '{order.Customer}'.";
 
-        var isPaid = entity.Status == SeenStatus.Paid;
+        var isPaid = aggregate.Status == SeenStatus.Paid;
         if (!(order.Payment?.Allows(isPaid) ?? !isPaid))
             return $"{shown}, but its payment is {order.Payment?.ToString() ?? "not sent"}.";
 
-        return entity.Status == SeenStatus.Expired && !MayHaveExpired(order)
+        return aggregate.Status == SeenStatus.Expired && !MayHaveExpired(order)
             ? $"{shown} before its deadline. Its placing is {order.Placing}."
             : null;
     }
@@ -108,7 +109,7 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
         var expected = new SeenSales(
             placed.Count, paid.Sum(order => order.Amount),
             Signed: placed.Count(order => order.Placing.Sent > book.HeadersSince),
-            Passed: paid.Where(order => order.Customer is not null && order.Payment?.Sent > book.HeadersSince)
+            Passed: paid.Where(order => order.Payment?.Sent > book.HeadersSince)
                 .Sum(order => order.Number));
         if (seen.Sales != expected) yield return $"The projection has {seen.Sales}, and not {expected}.";
     }
@@ -118,12 +119,12 @@ internal sealed class ShopChecker(OrderBook book, ShopState seen)
         var byId = _orders.ToDictionary(order => order.Id);
         foreach (var row in rows)
         {
-            var entity = seen.Orders.GetValueOrDefault(row.Id);
+            var aggregate = seen.Orders.GetValueOrDefault(row.Id);
             var shown = new SeenOrder(row.Status, row.Amount, row.Customer);
-            var hasExpiredSince = entity?.Status == SeenStatus.Open && MayHaveExpired(byId[row.Id])
-                && shown == entity with { Status = SeenStatus.Expired };
-            if (shown != entity && !hasExpiredSince)
-                yield return $"The view of {instance} has {row}, but the entity shows {entity}.";
+            var hasExpiredSince = aggregate?.Status == SeenStatus.Open && MayHaveExpired(byId[row.Id])
+                && shown == aggregate with { Status = SeenStatus.Expired };
+            if (shown != aggregate && !hasExpiredSince)
+                yield return $"The view of {instance} has {row}, but the aggregate shows {aggregate}.";
             else if (row.Points is { } points && points != row.Amount / 10)
                 yield return $"The view of {instance} has wrong points in {row}.";
         }

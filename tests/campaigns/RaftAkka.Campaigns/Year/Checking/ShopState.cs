@@ -2,7 +2,7 @@ namespace RaftAkka.Campaigns.Year.Checking;
 
 internal enum SeenStatus { Open, Paid, Expired }
 
-/// <summary>An order, as its entity or its row shows it.</summary>
+/// <summary>An order, as its aggregate or its row shows it.</summary>
 internal sealed record SeenOrder(SeenStatus Status, int Amount, string? Customer);
 
 /// <summary>A row of the view. It has points from release 6 on.</summary>
@@ -29,7 +29,7 @@ internal sealed record ShopState
 
     public required IReadOnlyList<SeenReminder> Reminders { get; init; }
 
-    /// <summary>The entities that exist, by their ids.</summary>
+    /// <summary>The aggregates that exist, by their ids.</summary>
     public required IReadOnlyDictionary<string, SeenOrder> Orders { get; init; }
 
     public required IReadOnlyDictionary<string, SeenCustomer> Customers { get; init; }

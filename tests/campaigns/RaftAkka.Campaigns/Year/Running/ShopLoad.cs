@@ -27,8 +27,8 @@ internal sealed class ShopLoad(ReadinessBalancer balancer, OrderBook book, Rando
     private PeriodicTimer? _timer;
     private Task _visits = Task.CompletedTask;
 
-    /// <summary>The names on new orders. The first releases know no customers.</summary>
-    public string[] Customers { get; set; } = [];
+    /// <summary>The names on new orders.</summary>
+    public string[] Customers { get; set; } = ["ann", "bob", "cleo"];
 
     public DateTime Resumed { get; private set; }
 
@@ -93,7 +93,7 @@ internal sealed class ShopLoad(ReadinessBalancer balancer, OrderBook book, Rando
         List<Task> visits = [];
         while (await timer.WaitForNextTickAsync())
         {
-            var customer = Customers is [_, ..] names ? names[random.Next(names.Length)] : null;
+            var customer = random.GetItems(Customers, 1)[0];
             var order = book.Add(amount: random.Next(1, 1000), customer, DateTime.UtcNow);
             visits.Add(VisitAsync(order, pays: random.Next(5) > 0));
         }
@@ -103,8 +103,7 @@ internal sealed class ShopLoad(ReadinessBalancer balancer, OrderBook book, Rando
 
     private async Task VisitAsync(BookedOrder order, bool pays)
     {
-        var details =
-            order.Customer is null ? null : new { order.Customer, Items = new[] { "tea", order.Id } };
+        var details = new { order.Customer, Items = new[] { "tea", order.Id } };
         await WriteAsync(order.Placing, HttpMethod.Put, $"/orders/{order.Id}?amount={order.Amount}", details);
         if (pays && order.Placing.Acknowledged is not null)
         {

@@ -7,7 +7,7 @@ using static RaftAkka.Campaigns.Year.Running.Transcript;
 
 namespace RaftAkka.Campaigns.Year.Running;
 
-/// <summary>Reads every entity, reminder, total and row of a healthy site. It repeats no request.</summary>
+/// <summary>Reads every state, reminder, total and row of a healthy site. It repeats no request.</summary>
 internal sealed class ShopReader(ShopSite site) : IDisposable
 {
     private static readonly JsonSerializerOptions Json =
@@ -67,7 +67,7 @@ internal sealed class ShopReader(ShopSite site) : IDisposable
         await Parallel.ForEachAsync(ids.Index(), options, async (id, _) =>
         {
             var server = site.Servers[id.Index % site.Servers.Count];
-            if (await GetAsync<T>(server, $"{route}/{id.Item}") is { } entity) found[id.Item] = entity;
+            if (await GetAsync<T>(server, $"{route}/{id.Item}") is { } aggregate) found[id.Item] = aggregate;
         });
         return found;
     }

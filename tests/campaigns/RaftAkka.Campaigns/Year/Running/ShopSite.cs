@@ -11,9 +11,6 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>In the bucket that tests/campaigns/year/run.sh has made.</summary>
     public const string Target = "s3://backups/shop";
 
-    /// <summary>The release with the present template's code, which has a private port.</summary>
-    public const int PresentTemplate = 8;
-
     private const string SecretVariable = "RaftCluster__Secret";
 
     // Longer than the template's, so that users see its answer.
@@ -93,17 +90,14 @@ internal sealed class ShopSite : IAsyncDisposable
             ShopSettings.OfServer(Servers) + (Secret is null ? ShopSettings.OfCertificates(machine) : ""));
         var release = Path.Combine(_build, "releases", $"{Release}");
 
-        // The year's certificates protect only Raft's port, as they did at its first start.
-        var isPresent = Release == PresentTemplate;
-        string[] ofPresent = [$"--PrivateAddress={machine.Host}", "--RaftCluster:RequireTls=false"];
-        machine.HealthAddress = isPresent ? $"{machine.Host}:5100" : machine.HttpAddress;
+        // The year's certificates protect only Raft's port.
         machine.Start(
         [
             "env", .. Variables.Concat(machine.Variables).Select(pair => $"{pair.Key}={pair.Value}"),
             Path.Combine(release, "Shop"), $"--contentRoot={release}", $"--urls=http://{machine.HttpAddress}",
             $"--RaftCluster:ConfigFile={machine.Etc}/node.conf",
             $"--RaftCluster:Address={machine.RaftAddress}", $"--RaftCluster:DataDirectory={machine.Data}",
-            .. isPresent ? ofPresent : [],
+            $"--PrivateAddress={machine.Host}", $"--RaftCluster:RequireTls={Secret is not null}",
         ]);
     }
 

@@ -19,7 +19,7 @@ internal static class MishapSteps
     public static YearStep[] All { get; } =
     [
         new("kill-one", KillOneAsync) { IsPlanned = false },
-        new("kill-leader", KillLeaderAsync) { IsPlanned = false, Needs = ReleaseSteps.WithCommandIds },
+        new("kill-leader", KillLeaderAsync) { IsPlanned = false },
         new("kill-all", KillAllAsync) { IsPlanned = false },
         new("lost-disk", LoseDiskAsync) { IsPlanned = false },
         new("full-disk", FillDiskAsync) { IsPlanned = false },

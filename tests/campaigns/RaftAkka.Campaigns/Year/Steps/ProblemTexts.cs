@@ -6,15 +6,10 @@ internal static class ProblemTexts
     /// <summary>A new or restored cluster has this problem until its first backup is verified.</summary>
     public const string NoBackupYet = "This server finds no restorable backup of its cluster in *.";
 
-    public const string RegionWaits =
-        "The shard region 'customers' waits, because the instance at * does not have it. It runs when *.";
-
     /// <summary>If a kill ends its coordinator, the next one needs the restarted instance's region.</summary>
     public const string ProjectionWaits =
         "The projection 'sales' waits, because the instance at * does not have it. It runs when *. "
         + "The projection 'sales' is at offset *, with a lag of ? s.";
-
-    public const string NoCoordinator = "The shard region 'customers' has not reached its coordinator yet.";
 
     /// <summary>When all instances start at once, they may serve before the projection runs.</summary>
     public const string ProjectionStarts = "The projection 'sales' has not reached its coordinator yet.";

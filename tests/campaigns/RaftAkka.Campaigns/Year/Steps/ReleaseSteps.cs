@@ -9,26 +9,30 @@ namespace RaftAkka.Campaigns.Year.Steps;
 /// </summary>
 internal static class ReleaseSteps
 {
-    /// <summary>The first release that has customers and the routes that erase.</summary>
-    public const int WithCustomers = 3;
+    public const int Last = 6;
 
-    /// <summary>The first release whose commands have ids, and so outlast a crash.</summary>
-    public const int WithCommandIds = 4;
-
-    public const int Last = ShopSite.PresentTemplate;
-
-    private const int CustomersSnapshotInterval = 20;
+    // An aggregate has a snapshot once it has more events.
+    private const int SnapshotInterval = 100;
 
     public static YearStep[] All { get; } =
     [
         new("upgrade", UpgradeAsync) { IsPlanned = true, IsRelease = true, Needs = 1 },
-        new("add-entity", AddEntityAsync) { IsPlanned = true, IsRelease = true, Needs = 2 },
-        new("typed-events", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 3 },
-        new("change-event", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 4 },
-        new("change-view", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 5 },
-        new("change-state", ChangeStateAsync) { IsPlanned = true, IsRelease = true, Needs = 6 },
-        new("to-aggregates", MoveToAggregatesAsync) { IsPlanned = false, IsRelease = true, Needs = 7 },
+        new("change-event", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 2 },
+        new("change-view", DeployAsync) { IsPlanned = true, IsRelease = true, Needs = 3 },
+        new("change-state", ChangeStateAsync) { IsPlanned = true, IsRelease = true, Needs = 4 },
+        new("to-secret", MoveToSecretAsync) { IsPlanned = false, IsRelease = true, Needs = 5 },
     ];
+
+    /// <summary>Gives all new orders to one customer, until that aggregate has saved a snapshot.</summary>
+    public static async Task ShopUntilSnapshotAsync(ShopSite site, string customer)
+    {
+        var all = site.Load.Customers;
+        site.Load.Customers = [customer];
+        await UntilAsync($"{customer} has paid enough for a snapshot", () => site.Book.Orders
+            .Where(order => order is { IsErased: false, Payment.Effect: RequestEffect.Present })
+            .Count(order => order.Customer == customer) > SnapshotInterval);
+        site.Load.Customers = all;
+    }
 
     private static async Task UpgradeAsync(ShopSite site, Random random)
     {
@@ -37,28 +41,16 @@ internal static class ReleaseSteps
         await TypeAsync(site.Tool("status"));
     }
 
-    private static async Task AddEntityAsync(ShopSite site, Random random)
-    {
-        // The region's coordinator starts only when the last instance without the region has left.
-        site.Health.Excuse(ProblemTexts.RegionWaits, ProblemTexts.NoCoordinator);
-        await DeployAsync(
-            site, random, first => site.Health.AwaitProblemAsync(first, ProblemTexts.RegionWaits));
-    }
-
     // The new member is only put to the test by a snapshot that lacks it.
     private static async Task ChangeStateAsync(ShopSite site, Random random)
     {
-        await UntilAsync("a customer has a snapshot", () => site.Book.Orders
-            .Where(order => order is { Customer: not null, IsErased: false })
-            .Where(order => order.Payment?.Effect == RequestEffect.Present)
-            .CountBy(order => order.Customer!).Any(paid => paid.Value > CustomersSnapshotInterval));
+        await ShopUntilSnapshotAsync(site, site.Load.Customers[0]);
         await DeployAsync(site, random);
         site.Book.CustomersHavePoints = true;
     }
 
-    // Entities and aggregates cannot share a region, so all instances stop, while users keep sending.
-    // Open orders then have deadlines that their entities have stored.
-    private static async Task MoveToAggregatesAsync(ShopSite site, Random random)
+    // No port accepts both certificates and a secret, so all instances stop, while users keep sending.
+    private static async Task MoveToSecretAsync(ShopSite site, Random random)
     {
         await Task.WhenAll(site.Servers.Select(server => server.StopAsync()));
         site.Release++;
@@ -67,20 +59,15 @@ internal static class ReleaseSteps
         await site.StartAsync(site.Servers);
     }
 
-    private static Task DeployAsync(ShopSite site, Random random) =>
-        DeployAsync(site, random, _ => Task.CompletedTask);
-
     // The rollback begins after one, two or all three instances.
-    private static async Task DeployAsync(ShopSite site, Random random, Func<ShopMachine, Task> afterFirst)
+    private static async Task DeployAsync(ShopSite site, Random random)
     {
         ShopMachine[] servers = [.. site.Servers];
         random.Shuffle(servers);
         var reached = servers[..random.Next(1, servers.Length + 1)];
 
         site.Release++;
-        await site.RollAsync(reached[0]);
-        await afterFirst(reached[0]);
-        await site.RollAsync(reached[1..]);
+        await site.RollAsync(reached);
         await site.Load.AwaitSuccessesAsync(30);
 
         site.Release--;

@@ -11,7 +11,7 @@ internal static class UpkeepSteps
     public static YearStep[] All { get; } =
     [
         new("erase-orders", EraseOrdersAsync) { IsPlanned = true },
-        new("erase-customer", EraseCustomerAsync) { IsPlanned = true, Needs = ReleaseSteps.WithCustomers },
+        new("erase-customer", EraseCustomerAsync) { IsPlanned = true },
         new("renew-credentials", RenewCredentialsAsync) { IsPlanned = true },
         new("five-servers", FiveServersAsync) { IsPlanned = true },
     ];
@@ -35,11 +35,7 @@ internal static class UpkeepSteps
     {
         // A customer who is new in this step: the first use of a release can be an erase.
         var name = $"leaver-{site.Book.Orders.Length}-{random.Next():x8}";
-        var staying = site.Load.Customers;
-        site.Load.Customers = [name];
-        await UntilAsync($"{name} has paid enough for a snapshot", () =>
-            site.Book.Orders.Count(order => order.Customer == name && order.Payment is not null) > 25);
-        site.Load.Customers = staying;
+        await ReleaseSteps.ShopUntilSnapshotAsync(site, name);
         await site.Load.AwaitSuccessesAsync(30);
 
         // The projection would miss events that are erased before it gets there.

@@ -10,7 +10,7 @@ internal sealed record YearStep(string Name, Func<ShopSite, Random, Task> RunAsy
     /// <summary>A planned step fails no request.</summary>
     public required bool IsPlanned { get; init; }
 
-    /// <summary>The earliest release that it can begin with. Release 1 is that of RaftAkka 0.4.0.</summary>
+    /// <summary>The earliest release that it can begin with. Release 1 is that of RaftAkka 0.8.0.</summary>
     public int Needs { get; init; } = 2;
 
     /// <summary>Whether it replaces the release that it needs by the next one.</summary>
