@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Headers;
@@ -45,8 +46,8 @@ public static class AggregateHosting
 
     /// <summary>
     /// Says which headers each command of every aggregate gets. They are stored with its events, and pass on
-    /// to its messages and reminders between aggregates, and to their events. The first stored header
-    /// prevents a downgrade to 0.7.0. A later call replaces an earlier one.
+    /// to its messages and reminders between aggregates, and to their events. A later call replaces an
+    /// earlier one.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="headers">
@@ -60,7 +61,7 @@ public static class AggregateHosting
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(headers);
-        return services.AddSingleton(new HeaderRegistration(headers));
+        return services.AddSingleton(root => new HeaderSource(() => headers(root)));
     }
 
     // After the application's own regions, because only the first one can make Akka's replicator durable.

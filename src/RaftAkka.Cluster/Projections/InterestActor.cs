@@ -9,7 +9,8 @@ namespace RaftAkka.Cluster.Projections;
 /// <remarks>
 /// Both messages are strings, which need no serializer of ours. The question is the projection's name, the
 /// serializer's id and the stored name, with spaces between them. The answer is one of two words, or has
-/// lines: a <see cref="TypeInterest"/>, and then the listed types.
+/// lines: a <see cref="TypeInterest"/>, and then the listed types. An instance of 0.8.0 with headers only
+/// becomes ready if every member has this actor, so its name must stay.
 /// </remarks>
 internal sealed class InterestActor(OwnInterests own) : UntypedActor
 {

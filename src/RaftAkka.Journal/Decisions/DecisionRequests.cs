@@ -32,7 +32,10 @@ internal sealed record StoreDecisionsWithHeaders : StoreDecisions
 /// <summary>Raises the state to feature level 6, before an import stores headers.</summary>
 internal sealed record AdoptHeaders : JournalCommand;
 
-/// <summary>Asks whether the state has feature level 6, which the first use of headers brings.</summary>
+/// <summary>
+/// Asks whether the state has feature level 6, which the first use of headers brings. An instance of 0.8.0
+/// with headers needs the answer to become ready.
+/// </summary>
 internal sealed record ReadUseOfHeaders : JournalQuery<bool>;
 
 /// <summary>A decision is about a message that is acknowledged, canceled or replaced.</summary>

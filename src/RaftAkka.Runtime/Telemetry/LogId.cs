@@ -158,7 +158,6 @@ internal enum LogId
     ValueNearLimit = 878, // A command, an answer or a decision has passed half of its size limit.
     AggregateApplyVaries = 880, // The Apply of an aggregate reads a clock or a random number.
     AggregateStateReplaced = 881, // An aggregate has served from a snapshot that its replay contradicts.
-    HeadersWaitForUpgrade = 882, // An instance with headers has found an older instance or server.
     PrefixShared = 890, // An actor or a projection uses an id under the prefix of an aggregate.
     AggregateFieldsChanged = 891, // The class of an aggregate keeps data in its own fields.
 

@@ -111,8 +111,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             var request = new AggregateRequest(
                 callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
                 fingerprint, deadline, trace);
-            using var call = new OpenCall(
-                request, body is CommandWithHeaders ? SendWithHeaders : send, services.Scheduler)
+            using var call = new OpenCall(request, send, services.Scheduler)
             {
                 QueueTime = OverloadTimes.QueueTimeOf(calls.Budget),
             };
@@ -175,14 +174,6 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
                 AggregateFailure.Faulted, $"The function of AddEventHeaders has thrown {e.GetType().Name}.");
             throw new AggregateCallException(failure.Failure, failure.Message, e);
         }
-    }
-
-    private void SendWithHeaders(AggregateRequest request)
-    {
-        if (services.Instance.Headers!.FindObstacle() is { } obstacle)
-            calls.OnReply(new(request.CallId, Attempts: 1, new Postponed(obstacle)));
-        else
-            send(request);
     }
 
     /// <returns>Null, or a query that counts among the open calls until its result is taken.</returns>

@@ -54,7 +54,7 @@ internal sealed class LostNotices(
             }
             catch (Exception e)
             {
-                // A server of 0.7.0 lacks the query.
+                // The search only shortens a wait, so it may fail, as in an outage of the journal.
                 services.Instance.Log.Debug("Claimed messages wait for their next attempt: {0}", e.Message);
             }
 

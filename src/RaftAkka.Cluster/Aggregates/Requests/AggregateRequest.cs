@@ -32,7 +32,7 @@ internal sealed record AggregateReply(long CallId, int Attempts, Outcome Outcome
 /// </summary>
 internal sealed record DueNotice(string Id, string Key, long Token, long Due)
 {
-    // The fields are those that 0.7.0 reads, for which this token fits no message.
+    // No message has this token.
     private const long NoToken = 0;
 
     /// <summary>The message that may run now, even if it has failed; null if no back-off ends.</summary>

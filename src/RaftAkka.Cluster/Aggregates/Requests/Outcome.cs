@@ -79,7 +79,7 @@ internal sealed record Failed(AggregateFailure Failure, string Reason) : Outcome
     /// <summary>For the log of the aggregate's instance.</summary>
     public Exception? Cause { get; init; }
 
-    /// <summary>Whether the caller's release would have handled it. Release 0.7.0 skips this field.</summary>
+    /// <summary>Whether the caller's release would have handled it.</summary>
     public bool IsOfOtherRelease { get; init; }
 }
 

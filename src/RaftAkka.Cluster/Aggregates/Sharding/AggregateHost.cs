@@ -43,11 +43,10 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         if (Regions.IsCompleted) return;
 
         system.Settings.InjectTopLevelFallback(Defaults);
-        var headers = services.GetService<HeaderRegistration>()?.Start(system, services);
         var (stages, closed) = (new StartStages(system), new ClosedConnections(system));
         var akkaRegions = StartRegions(system, stages, closed);
         var heap = new HeapWatch(() => FloodControl.Scheduler.Post(DropIdleAggregates));
-        var instance = ServicesOf(system, heap, headers);
+        var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
         foreach (var warning in types.Select(type => ChangedFields.FindIn(type.Class)).OfType<string>())
@@ -109,7 +108,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             }
             catch (OutOfMemoryException)
             {
-                // The next tick makes room, so this loop must outlast the shortage.
+                // The next tick frees memory, so this loop must survive the exception.
             }
         }
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !calls.IsClosed);
@@ -148,7 +147,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     }
 
     // One write has the events and the messages, so aggregates use the journal of the reminders.
-    private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap, HeaderSource? headers)
+    private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap)
     {
         var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));
         var (plugin, scheduler) = (reminders.Settings.Journal, FloodControl.Scheduler);
@@ -169,7 +168,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             Now = () => reminders.Store.Now,
             EncodeReminders = reminders.Encode,
             IsStopping = () => shutdown.ShutdownReason is not null,
-            Headers = headers,
+            Headers = services.GetService<HeaderSource>(),
         };
     }
 }

@@ -18,10 +18,9 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 {
     public const int Id = 4715;
 
-    // Follows the fields of a notice. With a manifest of its own, 0.7.0 would log an error for each question.
+    // On the wire, a question is a notice and a probe is an expired query, each followed by its mark.
+    // Release 0.8.0 reads no other form.
     private const int RetryQuestionMark = 1;
-
-    // Follows the fields of a request.
     private const int ProbeMark = 1;
 
     private readonly ArrivedBodies _arrived = new();
@@ -46,13 +45,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
             RequestEnvelope(var shard, var request) => Write(fields.Text(shard), request),
             NoticeEnvelope(var shard, var notice) =>
                 fields.Text(shard).Text(notice.Id).Text(notice.Key).Number(notice.Token).Number(notice.Due),
-
-            // An instance of 0.7.0 reads a notice that fits no message, and so runs no failed one early. If
-            // it merges that with the message's own notice, the message waits for one more back-off.
             RetryQuestion(var shard, var message) => fields.Text(shard).Text(message.Id).Text(message.Key)
                 .Number(0).Number(message.Due).Number(RetryQuestionMark).Number(message.Token),
-
-            // An instance of 0.7.0 reads a query that is past its deadline, and answers that at once.
             ShardProbe probe => Write(fields.Text(probe.Shard), ExpiredQuery(probe.Number)).Number(ProbeMark),
             RetryAnswer answer => fields.Number(answer.AwaitsRetry ? 1 : 0),
             AggregateReply reply =>
@@ -84,7 +78,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         return request.Body is { } body ? body.WriteTo(fields.Number(1)) : fields.Number(0);
     }
 
-    // With equal keys, the probes of two instances would join, and only one would get the answer.
+    // The receiver of a probe uses only the call id, which holds the number of the shard.
     private static AggregateRequest ExpiredQuery(long callId) =>
         new(callId, InputKind.Query, Id: "", new CommandKey($"{Guid.NewGuid():N}"), [], Now, default)
         {

@@ -20,7 +20,7 @@ internal sealed record NoticeEnvelope(string Shard, DueNotice Notice)
 
 /// <summary>
 /// Asks whether a message has failed, and waits for its next attempt. The answer is a
-/// <see cref="RetryAnswer"/>. An instance of 0.7.0 gives none.
+/// <see cref="RetryAnswer"/>.
 /// </summary>
 internal sealed record RetryQuestion(string Shard, DueNotice Message) : ShardEnvelope(Shard);
 

@@ -21,7 +21,7 @@ internal enum StartStage
 
 /// <summary>
 /// Knows the <see cref="StartStage"/> of each member. Until it is ready, an instance has an actor as a
-/// marker. One of 0.7.0 has none, and so counts as ready once its handlers can run. Thread-safe.
+/// marker. Thread-safe.
 /// </summary>
 internal sealed class StartStages
 {

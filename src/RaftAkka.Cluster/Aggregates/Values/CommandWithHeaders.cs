@@ -4,9 +4,8 @@ using RaftAkka.Persistence.Headers;
 namespace RaftAkka.Cluster.Aggregates.Values;
 
 /// <summary>
-/// A command with its headers. Between instances, both travel as one value whose name no class has. An
-/// instance of 0.7.0 would skip a field behind the command, and store the events without headers. This value
-/// it forwards whole, and fails with that name in the error if it has the aggregate.
+/// A command with its headers. Between instances, both travel as one value under a type name that no class
+/// has. Release 0.8.0 reads only this form, so the name must stay as it is.
 /// </summary>
 internal sealed record CommandWithHeaders : TypedBytes
 {

@@ -2,7 +2,6 @@ using RaftAkka.Persistence.Headers;
 
 namespace RaftAkka.Cluster.Aggregates.Values;
 
-/// <summary>Where the commands of one instance get their headers.</summary>
-/// <param name="Read">The application's function. Call it in the async context of a command's caller.</param>
-/// <param name="FindObstacle">Why a command with headers must wait; null if it may be sent.</param>
-internal sealed record HeaderSource(Func<EventHeaders?> Read, Func<string?> FindObstacle);
+/// <summary>The function that the application has passed to <c>AddEventHeaders</c>.</summary>
+/// <param name="Read">Call it in the async context of a command's caller.</param>
+internal sealed record HeaderSource(Func<EventHeaders?> Read);

@@ -52,7 +52,7 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         _store = setup.Instance.StoreOf(journal, clock, setup.Reminders);
         Services = setup.Instance.ServicesOf(
             new(typeof(Account), "account", setup.Options, provider), journal, clock, random, dueOf: DueOf,
-            headers: new(() => _headers, () => null));
+            headers: new(() => _headers));
         Shard = new AggregateShard(Services);
         _calls = new CallTable(Services.Scheduler);
         _caller = new AggregateCaller(Services, _calls, request =>

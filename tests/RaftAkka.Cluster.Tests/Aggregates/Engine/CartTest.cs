@@ -68,8 +68,6 @@ public abstract class CartTest : IDisposable
     /// <summary>Stands for the function of <c>AddEventHeaders</c>.</summary>
     private protected Func<EventHeaders?> Headers { get; set; } = () => null;
 
-    private protected string? HeaderObstacle { get; set; }
-
     /// <summary>What the shards have replied to the attempts.</summary>
     private protected List<Outcome> Replies { get; } = [];
 
@@ -213,7 +211,7 @@ public abstract class CartTest : IDisposable
         var services = new ServiceCollection().AddSingleton(Provider).BuildServiceProvider();
         return Instance.ServicesOf(
             new(typeof(TCart), "cart", Options, services), Link, Clock, _random, () => IsStopping,
-            () => IsShortOfMemory, log: Log, headers: new(() => Headers(), () => HeaderObstacle));
+            () => IsShortOfMemory, log: Log, headers: new(() => Headers()));
     }
 
     private void Tick()

@@ -127,25 +127,6 @@ public sealed class HeaderTests : CartTest
     }
 
     [Fact]
-    public void A_command_with_headers_waits_for_the_upgrade_and_others_do_not()
-    {
-        HeaderObstacle = "One is older.";
-        AddEach("plain");
-        As("ann");
-        var failing = Send(new Add("early"));
-        Pass(seconds: 29);
-        var waiting = Send(new Add("late"));
-        Pass(seconds: 2);
-
-        Fails(failing, Unavailable, "One is older. This call has stored nothing.");
-        HeaderObstacle = null;
-        Pass(seconds: 1);
-
-        Assert.Equal(2, End(waiting));
-        Assert.Equal([null, "ann"], UsersOf("ann"));
-    }
-
-    [Fact]
     public void Names_and_values_may_have_1024_bytes()
     {
         As(new string('ä', 510));
