@@ -9,18 +9,21 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
+using static RaftAkka.Cluster.Aggregates.Deciding.WriteResult;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
 /// Runs the rounds of one aggregate, one at a time. A round decides some commands or messages in turn, and
-/// stores their decisions with one conditional write. Whatever has no outcome afterwards is decided again.
+/// stores their decisions with one conditional write. After a conflict, the next round decides them again.
 /// </summary>
 internal sealed class Decider(StateCache cache, Progress progress, EngineServices services)
 {
+    private static readonly Written AllWritten = new();
+
     private bool _hasMetUsedKey;
 
-    /// <summary>So many further rounds have one command or message each.</summary>
+    /// <summary>How many further rounds get only one command or message each.</summary>
     public int SingleRounds { get; set; }
 
     /// <summary>The most commands or messages that the next round may have.</summary>
@@ -48,8 +51,16 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
                     || batch.Works.Any(outcomes.Has)))
                 return outcomes;
 
-            return outcomes.Add(
-                batch.NeedsWrite ? await WriteAsync(batch).ConfigureAwait(false) : batch.Proposed);
+            if (!batch.NeedsWrite) return outcomes.Add(batch.Proposed);
+
+            return await WriteAsync(batch, outcomes).ConfigureAwait(false) switch
+            {
+                Written => outcomes.Add(batch.Proposed),
+                Conflict => outcomes.Add(batch.Works, DecideAgain.Instance),
+                Rejected when batch.Count > 1 => DecideOneByOne(batch, outcomes),
+                Rejected(var failure) => outcomes.Add(batch.Written, failure),
+                Unsuccessful(var failure) => outcomes.Add(batch.Written, failure),
+            };
         }
         catch (Exception e)
         {
@@ -58,14 +69,11 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         }
     }
 
-    private static IEnumerable<(Work, Outcome)> Fail(DecisionBatch batch, Outcome failure) =>
-        batch.Written.Select(work => (work, failure));
-
     // A disk stays full for long, and each quick retry would run the handler again. A message has a back-off.
     private static Failed OfFullDisk(Exception refusal) =>
         new(AggregateFailure.Unavailable, Outcome.ReasonOf(refusal));
 
-    // A round of messages stays short, because it must leave turns to the commands.
+    // A round of messages stays short, so that commands do not wait long behind it.
     private static TimeSpan DecidingTimeOf(Work first, TimeSpan now) =>
         first is WaitingRequest { WaitsSince: { } since } command
             ? OverloadTimes.DecidingTimeOf(waited: now - since, left: command.Deadline - now)
@@ -132,7 +140,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         return batch;
     }
 
-    private async ValueTask<IEnumerable<(Work, Outcome)>> WriteAsync(DecisionBatch batch)
+    private async ValueTask<WriteResult> WriteAsync(DecisionBatch batch, RoundOutcomes outcomes)
     {
         var write = batch.ToWrite(cache.Name, services.Type.Options.AnswerRetention);
         progress.Enter(Phase.Writing);
@@ -140,41 +148,37 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             Traces.IsListening ? Spans.Start("write", services.Type.Name, batch.Works) : null;
         try
         {
-            return OutcomesOf(batch, await cache.WriteAsync(write, batch.State).ConfigureAwait(false));
+            return ResultOf(await cache.WriteAsync(write, batch.State).ConfigureAwait(false));
         }
         catch (Exception e)
         {
             spans?.Fail(e);
-            if (e is NotPermittedException) return FailOrSplit(batch, services.OutcomeOf(e));
+            if (e is NotPermittedException) return new Rejected(services.OutcomeOf(e));
             if (e is not CommandNotAppliedException refusal)
-                return Fail(batch, new InDoubt(Outcome.ReasonOf(e)));
-            if (refusal.Kind != FailureKind.DiskReserved) return Fail(batch, services.OutcomeOf(e));
+                return new Unsuccessful(new InDoubt(Outcome.ReasonOf(e)));
+            if (refusal.Kind != FailureKind.DiskReserved) return new Unsuccessful(services.OutcomeOf(e));
 
             // A full disk refuses the write before its keys are checked, but a retry has its outcome.
-            var (_, found) = await FindKeysAsync(batch.Works).ConfigureAwait(false);
-            return found.Concat(
-                Fail(batch, batch.Works.First() is WaitingRequest ? OfFullDisk(e) : services.OutcomeOf(e)));
+            outcomes.Add((await FindKeysAsync(batch.Works).ConfigureAwait(false)).Found);
+            return new Unsuccessful(
+                batch.Works.First() is WaitingRequest ? OfFullDisk(e) : services.OutcomeOf(e));
         }
     }
 
-    // After any other reply, the next round begins with a new state or new messages.
-    private IEnumerable<(Work, Outcome)> OutcomesOf(DecisionBatch batch, JournalReply reply)
+    private WriteResult ResultOf(JournalReply reply)
     {
-        if (reply is Done) return batch.Proposed;
+        if (reply is Done) return AllWritten;
         if (reply is CommandAlreadyStored) _hasMetUsedKey = true;
-        if (reply is not (UnknownRecipient or TooManyReminders)) return [];
+        if (reply is not (UnknownRecipient or TooManyReminders)) return new Conflict();
 
         var cause = ReminderRefusedException.Of((JournalRefusal)reply);
-        return FailOrSplit(
-            batch, new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(cause)) { Cause = cause });
+        return new Rejected(new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(cause)) { Cause = cause });
     }
 
-    // The journal refuses a whole write for one decision's recipient. The others must not fail with it.
-    private IEnumerable<(Work, Outcome)> FailOrSplit(DecisionBatch batch, Outcome failure)
+    // The journal rejects a whole write for one decision's recipient. The others must not fail with it.
+    private RoundOutcomes DecideOneByOne(DecisionBatch batch, RoundOutcomes outcomes)
     {
-        if (batch.Count <= 1) return Fail(batch, failure);
-
         SingleRounds = batch.Count;
-        return [];
+        return outcomes.Add(batch.Works, DecideAgain.Instance);
     }
 }

@@ -87,7 +87,7 @@ internal sealed class EngineServices
     /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
     public void WarnOfFailedRead(string id, Exception failure)
     {
-        // The loader has named an unusable history, and the loop has named the handler of an abandoned round.
+        // The loader has already logged an unusable history, and the loop an abandoned round.
         if (failure is UnusableHistoryException or OperationCanceledException || Instance.IsStopping())
             return;
 

@@ -16,12 +16,12 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     /// <summary>Each sender takes a query, whose answer may have 128 KiB.</summary>
     public const int SendersMax = 32;
 
-    /// <summary>Those behind a failing or asynchronous one are read in vain, so a round has few.</summary>
+    /// <summary>Messages behind a failing or asynchronous one are read in vain, so this is low.</summary>
     public const int MessagesMax = 128;
 
     private readonly List<(DueSender Sender, List<PendingMessage> Messages)> _pending = [];
 
-    /// <summary>Whether its first message has an asynchronous handler, which leaves no room.</summary>
+    /// <summary>Whether its first message has an asynchronous handler, and so runs alone.</summary>
     public bool IsAsync { get; private set; }
 
     public bool Has(string senderPrefix) => senders.Exists(sender => sender.Prefix == senderPrefix);
@@ -70,10 +70,9 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
             }
 
             var next = messages.ElementAtOrDefault(handled.Count);
-            var outcome = next is null ? null : outcomes.Of(next);
-            if (outcome is Failed failed)
-                OnFailed(next!, failed, queue);
-            else if (outcome is null && (next is not null || HasLater(returned, handled[^1])))
+            if (next is not null && outcomes.Of(next) is Failed failed)
+                OnFailed(next, failed, queue);
+            else if (next is null ? HasLater(returned, handled[^1]) : outcomes.Of(next) is DecideAgain)
                 queue.Return(returned, wasServed: handled.Count > 0);
         }
     }
@@ -83,7 +82,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
 
     private bool HasFailed(StoredReminder message) => services.Attempts.HasFailed(message.Token, message.Due);
 
-    // After a failure, the decider loads again, and names the message that a lasting failure blocks.
+    // After a failure, the decider loads again, and logs the message that a lasting failure blocks.
     private async Task LoadAsync()
     {
         try

@@ -63,10 +63,10 @@ internal sealed class RequestQueue(string id, EngineServices services)
         return taken;
     }
 
-    /// <summary>Ends a round. Its requests without an outcome stay first in the queue.</summary>
+    /// <summary>Ends a round. The requests to decide again stay first in the queue.</summary>
     public void Settle(RoundOutcomes outcomes)
     {
-        Finish(outcomes.Of);
+        Finish(request => outcomes.Of(request) switch { Outcome outcome => outcome, DecideAgain => null });
         _all.ForEach(static request => request.IsTaken = false);
     }
 

@@ -115,6 +115,7 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         }
     }
 
+    // This is the retry after a conflict: work with the verdict DecideAgain starts the next round.
     private void EndRound(RoundOutcomes outcomes)
     {
         _progress.Enter(Phase.Idle);

@@ -2,33 +2,37 @@ using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>
-/// What one round returns. A request or message that has no outcome here waits for the next round, which
-/// decides it again.
-/// </summary>
+/// <summary>The request or message stays first in its queue, and the next round decides it.</summary>
+internal sealed record DecideAgain
+{
+    public static readonly DecideAgain Instance = new();
+}
+
+/// <summary>What a round has made of one request or message.</summary>
+internal readonly union Verdict(Outcome, DecideAgain);
+
+/// <summary>What one round returns. The first verdict on a request or message stays.</summary>
 internal sealed class RoundOutcomes
 {
-    private readonly Dictionary<Work, Outcome> _all = [];
+    private readonly Dictionary<Work, Verdict> _all = [];
 
-    public Outcome? Of(Work work) => _all.GetValueOrDefault(work);
+    /// <summary>A round may end before it reaches all its work. The next round decides the rest.</summary>
+    public Verdict Of(Work work) => _all.TryGetValue(work, out var verdict) ? verdict : DecideAgain.Instance;
 
     public bool Has(Work work) => _all.ContainsKey(work);
 
-    /// <summary>The first outcome of a request or message stays.</summary>
-    public RoundOutcomes Add(Work work, Outcome outcome)
+    public RoundOutcomes Add(Work work, Verdict verdict)
     {
-        _all.TryAdd(work, outcome);
+        _all.TryAdd(work, verdict);
         return this;
     }
 
-    /// <inheritdoc cref="Add(Work, Outcome)"/>
-    public RoundOutcomes Add(IEnumerable<Work> works, Outcome outcome)
+    public RoundOutcomes Add(IEnumerable<Work> works, Verdict verdict)
     {
-        foreach (var work in works) Add(work, outcome);
+        foreach (var work in works) Add(work, verdict);
         return this;
     }
 
-    /// <inheritdoc cref="Add(Work, Outcome)"/>
     public RoundOutcomes Add(IEnumerable<(Work Work, Outcome Outcome)> outcomes)
     {
         foreach (var (work, outcome) in outcomes) Add(work, outcome);
