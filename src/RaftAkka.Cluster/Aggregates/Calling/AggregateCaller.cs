@@ -16,10 +16,10 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 internal abstract class NoAnswer;
 
 /// <summary>Makes the calls of one instance to one class of aggregates. Thread-safe.</summary>
-/// <param name="services">Those of the class at this instance.</param>
+/// <param name="services">The services of the class at this instance.</param>
 /// <param name="calls">Gets the replies.</param>
-/// <param name="send">Sends an attempt at most once, and never throws.</param>
-internal sealed class AggregateCaller(EngineServices services, CallTable calls, Action<AggregateRequest> send)
+/// <param name="router">Sends the attempts.</param>
+internal sealed class AggregateCaller(EngineServices services, CallTable calls, ICallRouter router)
 {
     private static readonly Failed TooManyCalls = new(
         AggregateFailure.Overloaded,
@@ -56,7 +56,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         return Task.FromException<TAnswer>(refusal);
     }
 
-    /// <summary>Answers a query here, from the state after the event with a number.</summary>
+    /// <summary>Answers a query here, from the state at an earlier version.</summary>
     public Task<TAnswer> QueryAtAsync<TAnswer>(
         string id, long version, object input, CancellationToken token) =>
         _meter.MeasureAsync(
@@ -99,7 +99,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         var (body, fingerprint) = Encode(kind, id, input, key, failures);
         if (kind == InputKind.Query && TryAskHere(id, body, trace) is { } query)
         {
-            // After a timeout or a cancellation, the attempt below ends at once, and words the failure.
+            // After a timeout or a cancellation, the attempt below ends at once, and reports the failure.
             await ((Task)query.Ended.WaitAsync(timeout, services.Scheduler.Clock, token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (TakeOutcome(query, id, input) is { } local) return ResultOf<TAnswer>(local, failures);
@@ -111,7 +111,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             var request = new AggregateRequest(
                 callId, kind, id, key is null ? calls.NewKey(firstId, timeout) : new CommandKey(key),
                 fingerprint, deadline, trace);
-            using var call = new OpenCall(request, send, services.Scheduler)
+            using var call = new OpenCall(request, router, services.Scheduler)
             {
                 QueueTime = OverloadTimes.QueueTimeOf(calls.Budget),
             };
@@ -241,7 +241,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
     }
 
-    // Only the caller can tell whether its own release reads what the aggregate's instance cannot.
+    // The aggregate's instance cannot read the input. If this instance can, the two run different releases.
     private Failed JudgeUnread(Failed unread, TypedBytes body)
     {
         try

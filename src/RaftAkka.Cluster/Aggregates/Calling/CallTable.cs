@@ -8,7 +8,7 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 /// <summary>The open calls of one instance to all aggregates. Thread-safe.</summary>
 internal sealed class CallTable(WorkScheduler scheduler)
 {
-    // A generated key outlasts its call by so much, for clocks that differ.
+    // A generated key expires this long after its call, because clocks differ.
     private static readonly TimeSpan KeyMargin = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<long, OpenCall> _open = new();
@@ -33,7 +33,7 @@ internal sealed class CallTable(WorkScheduler scheduler)
         return new CommandKey($"{callId:x}", now + (timeout + KeyMargin).Ticks);
     }
 
-    /// <summary>Lets later keys follow the journal's time, which this instance's clock is behind.</summary>
+    /// <summary>This instance's clock is behind, so later keys follow the journal's time.</summary>
     public void OnKeyExpired(KeyExpired expired) =>
         Volatile.Write(ref _journalTimeAtZero, expired.Through - scheduler.Now.Ticks);
 
@@ -45,9 +45,10 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     public void Remove(long callId) => _open.TryRemove(callId, out _);
 
-    public OpenCall? Find(long callId) => _open.GetValueOrDefault(callId);
+    public List<OpenCall> OldestFirst(Func<OpenCall, bool> includes) =>
+        [.. Open.Where(includes).OrderBy(call => call.Request.CallId)];
 
-    public void OnReply(AggregateReply reply) => Find(reply.CallId)?.OnReply(reply);
+    public void OnReply(AggregateReply reply) => _open.GetValueOrDefault(reply.CallId)?.OnReply(reply);
 
     /// <summary>Ends all calls. The web server of a downed instance would wait for their timeouts.</summary>
     public void Close()

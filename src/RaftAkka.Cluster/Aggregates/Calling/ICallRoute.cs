@@ -1,6 +1,6 @@
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
-/// <summary>Where the last attempt of a call has gone.</summary>
+/// <summary>Where an attempt of a call has gone. Two routes are equal if they lead to one place.</summary>
 internal interface ICallRoute
 {
     /// <summary>Why calls get no answer there; null if that is unknown.</summary>

@@ -3,11 +3,12 @@ using RaftAkka.Cluster.Aggregates.Requests;
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
 /// <summary>
-/// Sends one request until it has a final outcome, or its time is over. Sharding drops messages without a
-/// word, so a silence leads to another attempt, too. Thread-safe.
+/// One request, from its first attempt to its final outcome or its deadline. This class alone decides when
+/// the request is sent again: after a silence, because sharding drops messages without notice; soon after a
+/// reply that asks for a retry; and at once when its route has changed. Thread-safe.
 /// </summary>
-internal sealed class OpenCall(
-    AggregateRequest request, Action<AggregateRequest> send, WorkScheduler scheduler)
+/// <remarks>The router calls it under a shard's lock, so it never calls the router under its own.</remarks>
+internal sealed class OpenCall(AggregateRequest request, ICallRouter router, WorkScheduler scheduler)
     : IDisposable
 {
     private static readonly TimeSpan FirstSilence = TimeSpan.FromSeconds(1);
@@ -21,25 +22,27 @@ internal sealed class OpenCall(
     private int _unanswered;
     private bool _hasDoubtfulWrite;
     private bool _isOver;
+
+    // Once it is set, no attempt begins. The call only waits for the replies to earlier ones.
     private Outcome? _failure;
 
     public AggregateRequest Request => request;
 
-    /// <summary>Null before an attempt has gone to a shard.</summary>
+    public ICallRouter Router => router;
+
+    /// <summary>The route of the last attempt; null before the router has chosen one.</summary>
     public ICallRoute? Route { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>
-    /// Whether an attempt may be stored, now or later. It is final once the call has ended.
-    /// </summary>
+    /// <summary>Whether an attempt may be stored, now or later. It is final once the call ends.</summary>
     public bool MayCount => request.Kind == InputKind.Command && (_unanswered > 0 || _hasDoubtfulWrite);
 
-    /// <summary>Lengthens each silence that it accepts. Where many calls wait, replies take longer.</summary>
+    /// <summary>Extends each wait for a reply, because replies take longer while many calls wait.</summary>
     public TimeSpan QueueTime { get; init; }
 
     /// <summary>Why the last attempt with a reply has not succeeded; null if none had a reply.</summary>
     public string? LastReason { get; private set; }
 
-    /// <returns>Null if the time is over, or the call was given up.</returns>
+    /// <returns>Null if the deadline has passed, or the call was canceled.</returns>
     public Task<Outcome?> RunAsync()
     {
         Attempt();
@@ -62,31 +65,41 @@ internal sealed class OpenCall(
         }
     }
 
-    /// <summary>Call it if the last attempt was not sent. It then expects no reply to that.</summary>
+    /// <summary>Call it if the last attempt was not sent, so that the call expects no reply to it.</summary>
     public void OnHeldBack()
     {
         lock (_gate)
             if (!_isOver) _unanswered--;
     }
 
-    /// <summary>Gives the call up, unless it has ended.</summary>
+    /// <summary>Call it if the last attempt may be lost, although the route is the same.</summary>
+    public void OnAttemptLost() => Attempt();
+
+    /// <summary>Begins an attempt if the route differs from the last one. The caller must send it.</summary>
+    public bool TryReroute(ICallRoute route) => !route.Equals(Route) && TryBeginAttempt();
+
+    /// <summary>Cancels the call, unless it has ended.</summary>
     public void Dispose()
     {
         lock (_gate) End(_failure);
     }
 
-    /// <summary>Sends the request once more, unless the call is over.</summary>
-    public void Attempt()
+    private void Attempt()
+    {
+        if (TryBeginAttempt()) router.Send(this);
+    }
+
+    // Every attempt begins here, and replaces the timer of the one before.
+    private bool TryBeginAttempt()
     {
         lock (_gate)
         {
             if (scheduler.Now >= request.Deadline || _failure is not null) End(_failure);
-            if (_isOver) return;
+            if (_isOver) return false;
 
             WakeAfter(QueueTime + (++_unanswered == 1 ? FirstSilence : LaterSilence));
+            return true;
         }
-
-        send(request);
     }
 
     // A later attempt may be on its way. Its reply before the next timer makes the outcome known.

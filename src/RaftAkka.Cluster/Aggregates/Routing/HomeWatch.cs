@@ -1,24 +1,44 @@
-using RaftAkka.Cluster.Aggregates.Calling;
-
 namespace RaftAkka.Cluster.Aggregates.Routing;
 
+/// <summary>What this instance knows about a shard's home, which is the instance that runs it.</summary>
+internal enum HomeState
+{
+    /// <summary>Nothing waits for the home, or nothing has waited for long.</summary>
+    Answering,
+
+    /// <summary>The home has not answered a probe yet. Requests still go to it.</summary>
+    Suspected,
+
+    /// <summary>The probe has timed out. The home may only be paused, and resume its handlers.</summary>
+    Silent,
+
+    /// <summary>The connection to the home has closed.</summary>
+    Closed,
+
+    /// <summary>The home runs, but Akka's coordinator cannot tell this instance where.</summary>
+    Untold,
+}
+
 /// <summary>
-/// Finds out whether the home of one shard is silent. It counts ticks, and reads no clock: a pause or an
-/// overload of this instance also holds up the ticks, and proves nothing about the home.
+/// The failure detector for the home of one shard. It counts ticks, and reads no clock: a pause or an
+/// overload of this instance also delays the ticks, and so cannot make a home look silent.
 /// </summary>
-/// <remarks>Only one thread ticks. The members that begin with <c>On</c> are thread-safe.</remarks>
-internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
+/// <remarks>
+/// Time leads from Answering to Suspected, and then to Silent. Meanwhile a search for the home runs, which
+/// can lead to Closed or Untold, and back. Any answer leads to Answering. Only one thread ticks, and only a
+/// tick changes the state. The methods that begin with <c>On</c> are thread-safe.
+/// </remarks>
+internal sealed class HomeWatch(int shard, IShardNetwork network)
 {
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(50);
 
     // Most calls have their reply by then, so a healthy shard gets few probes.
     private const int TicksBeforeProbe = 3;
 
-    // A probe gets twice the time of the last answer, within these limits. So a slow link or an overloaded
-    // home is passed over once, and then only if it needs more than the upper limit. That limit leaves a
-    // query the time to wait for its own replica first.
-    private const int PatienceMin = 5;
-    private const int PatienceMax = 18;
+    // A probe may take twice as long as the last one, within these limits. So a slow home counts as silent
+    // only once, unless it exceeds the upper limit. That limit leaves a query time to try its replica first.
+    private const int TimeoutTicksMin = 5;
+    private const int TimeoutTicksMax = 18;
 
     private const int ProbeInterval = 5;
 
@@ -28,110 +48,145 @@ internal sealed class HomeWatch(int shard, IShardNetwork network) : ICallRoute
     // An instance gives its handlers 8 s to end before their shard moves.
     private const int MoveTicks = 180;
 
-    private volatile bool _hasNotice;
+    // Any thread sets these. The next tick clears the first two, and the next probe clears the third.
     private bool _hasReply;
     private bool _hasProbeAnswer;
+    private volatile bool _needsProbe;
+
+    // Whether the home has ever answered. Until then the shard may not exist, and a probe would create it.
+    private bool _hasEverAnswered;
+
+    // How long something has waited without any answer. It is at most TicksBeforeProbe exactly in Answering.
     private int _quietTicks;
-    private int _patience = PatienceMin;
+
+    // The ticks since the oldest unanswered probe; null without one. A reply to a call does not end it.
     private int? _probeAge;
-    private bool _isProbeBuffered;
-    private bool _hasHome;
-    private bool _wasUsed;
-    private bool _isDoubted;
+
+    // Only the answer to a probe changes it, so it is constant outside Answering.
+    private int _timeoutTicks = TimeoutTicksMin;
+
+    // The home's instance in Closed, its region in Untold, and null in every other state.
+    private string? _address;
+
+    // The open search, and whether the last one has found that Akka routes the shard to an instance.
+    // In Answering, they are null and false.
     private Task<ShardHome?>? _search;
+    private bool _isPlaced;
 
-    // After a crash, a home is missing for a while before Akka has another. This outlasts that time.
-    private ShardHome? _lastFound;
+    // Whether the last probe was sent while the shard was not placed. It is false in Answering.
+    private bool _isProbeBuffered;
 
-    /// <summary>Whether it has nothing to find out.</summary>
-    public bool IsIdle => _quietTicks == 0 && !NeedsProbe && _probeAge is null;
+    public HomeState State { get; private set; }
 
-    /// <summary>Whether a probe has had no answer so far.</summary>
-    public bool IsSuspected => _quietTicks > TicksBeforeProbe;
+    /// <summary>Whether Akka's region does not reach the home, for any reason.</summary>
+    public bool IsUnreachable => State is HomeState.Silent or HomeState.Closed or HomeState.Untold;
 
-    public bool IsSilent => IsClosed || Detour is not null || _quietTicks >= TicksBeforeProbe + _patience;
-
-    /// <summary>Whether the connection to the home has closed. A home that is only missing may run.</summary>
-    public bool IsClosed => _lastFound is ClosedHome;
-
-    /// <summary>The way to a home that runs, and that Akka does not find; otherwise null.</summary>
-    public string? Detour => (_lastFound as UntoldHome)?.Region;
+    /// <summary>The home's own region while the state is Untold; otherwise null.</summary>
+    public string? Detour => State == HomeState.Untold ? _address : null;
 
     /// <summary>Whether Akka may be moving the shard, while its old home still runs handlers.</summary>
-    public bool MayBeMoving => !_hasHome && !IsClosed && _quietTicks < MoveTicks;
+    public bool MayBeMoving => !_isPlaced && State != HomeState.Closed && _quietTicks < MoveTicks;
 
-    /// <summary>How long it waits for the answer to a probe.</summary>
-    public TimeSpan Patience => _patience * TickInterval;
+    /// <summary>Whether a tick without calls would do nothing.</summary>
+    public bool IsIdle => _quietTicks == 0 && !_needsProbe && _probeAge is null;
 
-    public string? Problem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public TimeSpan ProbeTimeout => _timeoutTicks * TickInterval;
 
-    private bool NeedsProbe => _hasNotice || _isDoubted;
+    private bool HasTimedOut => _quietTicks >= TicksBeforeProbe + _timeoutTicks;
 
     public void OnReply() => Volatile.Write(ref _hasReply, true);
 
     public void OnProbeAnswered() => Volatile.Write(ref _hasProbeAnswer, true);
 
-    /// <summary>A notice has no reply, so only a probe shows that its home is there.</summary>
-    public void OnNotice() => _hasNotice = true;
+    /// <summary>A notice has no reply, so only a probe shows that the home is there.</summary>
+    public void OnNotice() => _needsProbe = true;
 
-    /// <summary>Has the home probed, unless the shard is unused, which a probe would place.</summary>
-    public void Doubt() => _isDoubted = _wasUsed;
+    /// <summary>Asks for a probe although no call waits, unless the home has never answered.</summary>
+    public void Doubt()
+    {
+        if (_hasEverAnswered) _needsProbe = true;
+    }
 
     /// <param name="hasCalls">Whether a call waits for the home.</param>
     public void Tick(bool hasCalls)
     {
-        var hasProbeAnswer = Interlocked.Exchange(ref _hasProbeAnswer, false);
         _probeAge++;
-        if (hasProbeAnswer && _probeAge is { } age)
+        if (TakeAnswers() || !(hasCalls || _needsProbe || _probeAge is not null))
         {
-            _patience = Math.Clamp(2 * age, PatienceMin, PatienceMax);
-            _probeAge = null;
-        }
-
-        var hasAnswer = Interlocked.Exchange(ref _hasReply, false) || hasProbeAnswer;
-        _wasUsed |= hasAnswer;
-        if (hasAnswer || !(hasCalls || NeedsProbe || _probeAge is not null))
-        {
-            EndSuspicion();
+            BecomeAnswering();
             return;
         }
 
-        if (_search is { IsCompletedSuccessfully: true }) TakeHome(_search.Result);
+        if (_search is { IsCompletedSuccessfully: true }) TakeSearchResult(_search.Result);
         if (_search is { IsCompleted: true }) _search = null;
+
         var sinceFirstProbe = ++_quietTicks - TicksBeforeProbe;
         if (sinceFirstProbe < 0) return;
+        if (State == HomeState.Answering && sinceFirstProbe > 0) BecomeSuspected();
+        if (State == HomeState.Suspected && HasTimedOut) BecomeSilent();
 
-        var interval = !_hasHome && _isProbeBuffered ? BufferedProbeInterval : ProbeInterval;
+        var interval = !_isPlaced && _isProbeBuffered ? BufferedProbeInterval : ProbeInterval;
         if (sinceFirstProbe % interval == 0) Probe();
         if (sinceFirstProbe % ProbeInterval == 1) _search ??= network.FindHomeAsync(shard);
     }
 
-    private void EndSuspicion()
+    private void BecomeAnswering()
     {
-        // After a pause, the next answer comes at once, and shows that this one was no measure.
-        if (IsSilent) Probe();
-        _quietTicks = 0;
-        _hasHome = false;
-        _isProbeBuffered = false;
-        _search = null;
-        _lastFound = null;
+        // A late answer has measured the outage, and not the link. A new probe corrects the timeout.
+        if (State is HomeState.Closed or HomeState.Untold || HasTimedOut) Probe();
+        (State, _address) = (HomeState.Answering, null);
+        (_quietTicks, _search, _isPlaced, _isProbeBuffered) = (0, null, false, false);
+    }
+
+    private void BecomeSuspected() => (State, _address) = (HomeState.Suspected, null);
+
+    private void BecomeSilent() => State = HomeState.Silent;
+
+    private void BecomeClosed(string instance) => (State, _address) = (HomeState.Closed, instance);
+
+    private void BecomeUntold(string region) => (State, _address) = (HomeState.Untold, region);
+
+    // Returns whether the home has answered a call or a probe since the last tick.
+    private bool TakeAnswers()
+    {
+        var hasProbeAnswer = Interlocked.Exchange(ref _hasProbeAnswer, false);
+        if (hasProbeAnswer && _probeAge is { } age)
+        {
+            _timeoutTicks = Math.Clamp(2 * age, TimeoutTicksMin, TimeoutTicksMax);
+            _probeAge = null;
+        }
+
+        var hasAnswer = Interlocked.Exchange(ref _hasReply, false) || hasProbeAnswer;
+        _hasEverAnswered |= hasAnswer;
+        return hasAnswer;
+    }
+
+    // After a crash, Akka knows no home for a while, so a search that finds nothing keeps the state.
+    private void TakeSearchResult(ShardHome? home)
+    {
+        _isPlaced = home is ConnectedHome or ClosedHome;
+        switch (home)
+        {
+            case ClosedHome closed:
+                BecomeClosed(closed.Instance);
+                break;
+            case UntoldHome untold:
+                BecomeUntold(untold.Region);
+                break;
+
+            // A new process at the closed address opens a connection, but does not have the shard.
+            case ConnectedHome connected when State == HomeState.Untold
+                || (State == HomeState.Closed && connected.Instance != _address):
+                BecomeSuspected();
+                break;
+        }
     }
 
     private void Probe()
     {
-        (_hasNotice, _isDoubted) = (false, false);
+        _needsProbe = false;
         _probeAge ??= 0;
-        _isProbeBuffered = IsSuspected && !_hasHome;
+        _isProbeBuffered = State != HomeState.Answering && !_isPlaced;
         network.Probe(shard);
-    }
-
-    private void TakeHome(ShardHome? home)
-    {
-        _hasHome = home is ConnectedHome or ClosedHome;
-
-        // A new process at the same address opens a connection, but the shard's old home stays gone.
-        var isReopened = (home, _lastFound) is (ConnectedHome open, ClosedHome closed)
-            && open.Instance == closed.Instance;
-        if (home is not null && !isReopened) _lastFound = home;
     }
 }

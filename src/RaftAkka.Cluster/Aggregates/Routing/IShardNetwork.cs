@@ -12,23 +12,26 @@ internal sealed record ConnectedHome(string Instance) : ShardHome;
 internal sealed record ClosedHome(string Instance) : ShardHome;
 
 /// <summary>The shard runs at another instance, but its coordinator cannot tell this one.</summary>
-/// <param name="Region">The way to it, which takes the place of a stand-in.</param>
+/// <param name="Region">The path of that instance's region, which is used like a stand-in.</param>
 internal sealed record UntoldHome(string Region) : ShardHome;
 
 /// <summary>An instance that can stand in for a class's shards.</summary>
-/// <param name="Instance">The way to it.</param>
+/// <param name="Instance">The path of its stand-in.</param>
 /// <param name="Answers">False if it is silent, but its connection is open.</param>
 internal sealed record StandIn(string Instance, bool Answers);
 
 /// <summary>
-/// The way from this instance to the shards of one class. The simulator has its own. Each member returns at
-/// once and never throws, and a message arrives at most once.
+/// Carries messages from this instance to the shards of one class. The simulator has its own. Each member
+/// returns at once and never throws, and a message arrives at most once.
 /// </summary>
 internal interface IShardNetwork
 {
     bool AreAllReachable { get; }
 
-    /// <summary>False while a probe would hold up the stop of this instance.</summary>
+    /// <summary>The outcome of every attempt while this instance may make no calls; otherwise null.</summary>
+    Outcome? Refusal { get; }
+
+    /// <summary>False while a probe would delay the stop of this instance.</summary>
     bool CanProbe { get; }
 
     /// <summary>Sends to a shard's home, or else to the stand-in at an instance.</summary>
@@ -51,8 +54,6 @@ internal interface IShardNetwork
 
     Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout);
 
-    /// <summary>
-    /// Names a proven reason for which shards get no home, with its cure; null without one.
-    /// </summary>
+    /// <returns>Why shards get no home, and what to do about it; null unless that is proven.</returns>
     Task<string?> FindCauseAsync();
 }

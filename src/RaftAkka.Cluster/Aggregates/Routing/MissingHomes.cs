@@ -28,13 +28,12 @@ internal sealed class MissingHomes(EngineServices services, IShardNetwork networ
         var now = services.Scheduler.Now;
         foreach (var shard in shards)
         {
-            if (!shard.Home.IsSilent)
+            if (!shard.Home.IsUnreachable)
             {
                 _silentSince.Remove(shard);
-                shard.Home.Problem = null;
+                shard.Problem = null;
             }
-            else if (!_silentSince.ContainsKey(shard)
-                || (shard.Home.Problem is null && !network.AreAllReachable))
+            else if (!_silentSince.ContainsKey(shard) || (shard.Problem is null && !network.AreAllReachable))
             {
                 _silentSince[shard] = now;
             }
@@ -44,11 +43,11 @@ internal sealed class MissingHomes(EngineServices services, IShardNetwork networ
         var overdue = _silentSince.Where(one => now - one.Value >= Limit).Select(one => one.Key).ToList();
         var problem = overdue is [] ? null : Describe(overdue.Count);
         if (problem is not null && _problem is null) services.Warnings.Add(LogId.ShardWithoutHome, problem);
-        overdue.ForEach(shard => shard.Home.Problem = problem);
+        overdue.ForEach(shard => shard.Problem = problem);
         _problem = problem;
     }
 
-    // It begins before the limit, so that the first report has the cause.
+    // The search begins before the limit, so that the first report has the cause.
     private void SearchCause(TimeSpan now)
     {
         if (_search is { IsCompletedSuccessfully: true }) _cause = _search.Result;

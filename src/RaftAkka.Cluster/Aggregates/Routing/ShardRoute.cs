@@ -4,37 +4,22 @@ using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Routing;
 
-/// <summary>A call whose last attempt has not gone to its shard's home.</summary>
-internal abstract record Diverted(ShardRoute Shard) : ICallRoute
-{
-    public string? Problem => Shard.Home.Problem;
-
-    public void OnReply()
-    {
-    }
-}
-
-internal sealed record AtStandIn(ShardRoute Shard, string Instance) : Diverted(Shard);
-
-/// <summary>The call waits at its caller, for an earlier command of its id.</summary>
-internal sealed record HeldBack(ShardRoute Shard) : Diverted(Shard);
-
 /// <summary>
-/// Sends the requests and notices of one shard to its home, or to a stand-in while the home is silent. A
-/// handler that awaits or has services may call other services, and a paused home may be running it. So its
+/// Sends the requests and notices of one shard to its home, or to a stand-in while the home is unreachable.
+/// A handler that awaits or has services may have side effects, and a paused home may be running it. So its
 /// requests only go to a stand-in after the home's connection has closed. Thread-safe.
 /// </summary>
-internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwork network)
+internal sealed class ShardRoute(int shard, EngineServices services, CallTable calls, IShardNetwork network)
 {
-    // It keeps a new call behind the open ones while those are sent again.
+    // Keeps a new call behind the open ones while those are rerouted.
     private readonly Lock _gate = new();
 
-    // The first open command with effects of each id, while the shard has more than one way. A later command
-    // at another place would overtake it, and the conflict would make its handler run again.
+    // The first open command with effects of each id, while the shard has more than one route. A later
+    // command on another route would overtake it, and the conflict would make its handler run again.
     private readonly Dictionary<string, (long CallId, string? StandIn)> _firstEffects =
         new(StringComparer.Ordinal);
 
-    // A notice brings its sender's other messages along, whatever their handlers.
+    // A notice also runs its sender's other messages, whatever their handlers.
     private readonly bool _noticesHaveEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: InputKind.Message, Value: true });
 
@@ -42,31 +27,34 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
     private readonly bool _mayWriteWithEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: not InputKind.Query, Value: true });
 
-    private bool _isSilent;
+    // What the last Update has found. Both stand-ins are null while the home is reachable.
+    private bool _isUnreachable;
     private string? _standIn;
     private string? _standInForEffects;
 
     public HomeWatch Home { get; } = new(shard, network);
 
-    /// <summary>Whether all goes to the home, and <see cref="Update"/> has nothing to undo.</summary>
-    public bool HasOneWay
+    /// <summary>Why the shard has had no home for long; otherwise null.</summary>
+    public string? Problem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether <see cref="Update"/> has work, even if no call is diverted.</summary>
+    public bool NeedsUpdate
     {
         get
         {
-            lock (_gate) return !_isSilent && _firstEffects.Count == 0;
+            lock (_gate) return Home.IsUnreachable || !HasOneRoute;
         }
     }
+
+    private AtHome ToHome => field ??= new(this);
+
+    private bool HasOneRoute => !_isUnreachable && _firstEffects.Count == 0;
 
     private string? StandInForNotices => _noticesHaveEffects ? _standInForEffects : _standIn;
 
     public void Send(OpenCall call)
     {
-        lock (_gate)
-        {
-            var route = call.Route = HasOneWay && call.Route is not Diverted ? Home : RouteOf(call);
-            if (route is HeldBack) call.OnHeldBack();
-            else network.Send(shard, call.Request, (route as AtStandIn)?.Instance);
-        }
+        lock (_gate) Transmit(call);
     }
 
     public void Send(DueNotice notice)
@@ -81,33 +69,47 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
         return network.AwaitsRetryAsync(shard, message, StandInOf(message));
     }
 
-    /// <summary>Follows the state of the home, and sends each call again whose way has changed.</summary>
-    /// <param name="standIns">The instances that can stand in.</param>
-    /// <param name="findCalls">Lists the shard's open calls, the oldest first.</param>
-    /// <returns>Whether notices may be lost, and now have a way: a new stand-in, or a home.</returns>
-    public bool Update(StandInSearch standIns, Func<ShardRoute, List<OpenCall>> findCalls)
+    /// <summary>Chooses the stand-ins for the home's state, and offers each open call its route.</summary>
+    /// <returns>Whether notices may be lost, and now have a route: a new stand-in, or a home.</returns>
+    public bool Update(StandInSearch standIns)
     {
-        var passesOver = Home.IsSilent && !(_mayWriteWithEffects && Home.MayBeMoving);
-        var standIn = Home.Detour ?? (passesOver ? standIns.Choose(shard, mustAnswer: true) : null);
-        var forEffects = Home.IsClosed ? standIns.Choose(shard, mustAnswer: false) : Home.Detour;
+        var needsStandIn = Home.IsUnreachable && !(_mayWriteWithEffects && Home.MayBeMoving);
+        var standIn = Home.Detour ?? (needsStandIn ? standIns.Choose(shard, mustAnswer: true) : null);
+        var forEffects =
+            Home.State == HomeState.Closed ? standIns.Choose(shard, mustAnswer: false) : Home.Detour;
         lock (_gate)
         {
-            var (wasSilent, before) = (_isSilent, StandInForNotices);
-            (_isSilent, _standIn, _standInForEffects) = (Home.IsSilent, standIn, forEffects);
+            var (wasUnreachable, before) = (_isUnreachable, StandInForNotices);
+            (_isUnreachable, _standIn, _standInForEffects) = (Home.IsUnreachable, standIn, forEffects);
             _firstEffects.Clear();
-            foreach (var call in findCalls(this))
+            foreach (var call in calls.OldestFirst(one => (one.Route as CallRoute)?.Shard == this))
             {
+                // A call whose stand-in is gone no longer has to stay there.
                 if (call.Route is AtStandIn(_, var last) && last != Home.Detour && !standIns.Has(last))
                     call.Route = new HeldBack(this);
-                if (RouteOf(call) is not HeldBack and var route && !route.Equals(call.Route)) call.Attempt();
+                if (RouteOf(call) is not HeldBack and var route && call.TryReroute(route)) Transmit(call);
             }
 
             if (standIn is null && !_firstEffects.Values.Any(first => first.StandIn is not null))
                 _firstEffects.Clear();
             return StandInForNotices is { } after
                 ? after != before
-                : wasSilent && !_isSilent && before is null;
+                : wasUnreachable && !_isUnreachable && before is null;
         }
+    }
+
+    // Every attempt leaves here, under the lock.
+    private void Transmit(OpenCall call)
+    {
+        if (network.Refusal is { } refusal)
+        {
+            call.OnReply(new(call.Request.CallId, Attempts: 1, refusal));
+            return;
+        }
+
+        var route = call.Route = HasOneRoute && call.Route is (null or AtHome) ? ToHome : RouteOf(call);
+        if (route is HeldBack) call.OnHeldBack();
+        else network.Send(shard, call.Request, (route as AtStandIn)?.Instance);
     }
 
     private string? StandInOf(DueNotice notice)
@@ -116,7 +118,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
             return _firstEffects.TryGetValue(notice.Id, out var first) ? first.StandIn : StandInForNotices;
     }
 
-    private ICallRoute RouteOf(OpenCall call)
+    private CallRoute RouteOf(OpenCall call)
     {
         var request = call.Request;
         var hasEffects = HasEffects(request);
@@ -131,7 +133,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, IShardNetwo
                 return new HeldBack(this);
         }
 
-        return standIn is null ? Home : new AtStandIn(this, standIn);
+        return standIn is null ? ToHome : new AtStandIn(this, standIn);
     }
 
     private bool HasEffects(AggregateRequest request)

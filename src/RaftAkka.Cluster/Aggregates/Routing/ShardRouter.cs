@@ -9,12 +9,11 @@ namespace RaftAkka.Cluster.Aggregates.Routing;
 /// Routes the requests and notices of one class at one instance, and watches the shards that they go to. The
 /// journal keeps two copies of an aggregate correct, so a stand-in needs no lease. Thread-safe.
 /// </summary>
-internal sealed class ShardRouter
+internal sealed class ShardRouter : ICallRouter
 {
     private readonly CallTable _calls;
     private readonly IShardNetwork _network;
     private readonly ShardRoute[] _shards;
-    private readonly Dictionary<ICallRoute, ShardRoute> _shardsByHome;
     private readonly StandInSearch _standIns;
     private readonly ITimer _timer;
 
@@ -26,17 +25,15 @@ internal sealed class ShardRouter
     public ShardRouter(EngineServices services, CallTable calls, IShardNetwork network)
     {
         (_calls, _network) = (calls, network);
-        var type = services.Type;
-        _shards =
-            [.. Enumerable.Range(0, type.Options.Shards).Select(n => new ShardRoute(n, services, network))];
-        _shardsByHome = _shards.ToDictionary(ICallRoute (shard) => shard.Home);
+        var numbers = Enumerable.Range(0, services.Type.Options.Shards);
+        _shards = [.. numbers.Select(number => new ShardRoute(number, services, calls, network))];
         _standIns = new StandInSearch(network);
         MissingHomes = new MissingHomes(services, network);
         _timer = services.Scheduler.Clock.CreateTimer(
             _ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Is raised when a shard can be reached again, whose notices may be lost.</summary>
+    /// <summary>Is raised when a shard is reachable again. Its earlier notices may be lost.</summary>
     public event Action? Rerouted;
 
     public MissingHomes MissingHomes { get; }
@@ -44,12 +41,9 @@ internal sealed class ShardRouter
     // Akka's own extractor throws for an id whose hash is the lowest number.
     public int ShardOf(string id) => (int)((uint)MurmurHash.StringHash(id) % (uint)_shards.Length);
 
-    /// <summary>Sends an attempt of an open call.</summary>
-    public void Send(AggregateRequest request)
+    public void Send(OpenCall call)
     {
-        if (_calls.Find(request.CallId) is not { } call) return;
-
-        _shards[ShardOf(request.Id)].Send(call);
+        _shards[ShardOf(call.Request.Id)].Send(call);
         Wake();
     }
 
@@ -68,8 +62,9 @@ internal sealed class ShardRouter
 
     public void OnProbeAnswered(int shard) => _shards[shard].Home.OnProbeAnswered();
 
-    /// <summary>Sends all open calls again, in their order. Call it if their attempts may be lost.</summary>
-    public void Repeat() => FindCalls(static _ => true).ForEach(call => call.Attempt());
+    /// <summary>Call it if the last attempts of all open calls may be lost.</summary>
+    public void OnAttemptsLost() =>
+        _calls.OldestFirst(call => RouteOf(call) is not null).ForEach(call => call.OnAttemptLost());
 
     private void Wake()
     {
@@ -107,47 +102,33 @@ internal sealed class ShardRouter
     {
         var (called, diverted) = (new HashSet<ShardRoute>(), new HashSet<ShardRoute>());
         foreach (var call in _calls.Open)
-        {
-            var route = call.Route;
-            if (ShardOf(route) is { } shard) (route is Diverted ? diverted : called).Add(shard);
-        }
+            if (RouteOf(call) is { } route) (route is AtHome ? called : diverted).Add(route.Shard);
 
         foreach (var shard in _shards)
         {
             if (_network.CanProbe) shard.Home.Tick(called.Contains(shard));
-            if (shard.Home.IsSilent || !shard.HasOneWay) diverted.Add(shard);
+            if (shard.NeedsUpdate) diverted.Add(shard);
         }
 
         DoubtAllAtFirstSilence();
-        _standIns.Tick(_shards.Where(shard => shard.Home.IsSuspected || diverted.Contains(shard))
-            .Max(shard => (TimeSpan?)shard.Home.Patience));
+        _standIns.Tick(_shards
+            .Where(shard => shard.Home.State != HomeState.Answering || diverted.Contains(shard))
+            .Max(shard => (TimeSpan?)shard.Home.ProbeTimeout));
         foreach (var shard in _shards)
-            if (diverted.Contains(shard) && shard.Update(_standIns, FindCallsOf)) Rerouted?.Invoke();
+            if (diverted.Contains(shard) && shard.Update(_standIns)) Rerouted?.Invoke();
         MissingHomes.Tick(_shards);
         return called.Count > 0 || diverted.Count > 0 || Array.Exists(_shards, shard => !shard.Home.IsIdle);
     }
 
-    // The silent instance has further shards. If it was also the leader, their messages only come after the
-    // election, and should then find their stand-ins at once.
+    // A silent instance usually has more shards. If it was also the leader, their messages only come after
+    // the election, and should then find their stand-ins at once.
     private void DoubtAllAtFirstSilence()
     {
-        var hasSilentShard = Array.Exists(_shards, shard => shard.Home.IsSilent);
+        var hasSilentShard = Array.Exists(_shards, shard => shard.Home.IsUnreachable);
         if (hasSilentShard && !_hadSilentShard) Array.ForEach(_shards, shard => shard.Home.Doubt());
         _hadSilentShard = hasSilentShard;
     }
 
-    private ShardRoute? ShardOf(ICallRoute? route) => route switch
-    {
-        null => null,
-        Diverted diverted => _shardsByHome.GetValueOrDefault(diverted.Shard.Home),
-        _ => _shardsByHome.GetValueOrDefault(route),
-    };
-
-    private List<OpenCall> FindCallsOf(ShardRoute shard) => FindCalls(one => one == shard);
-
-    private List<OpenCall> FindCalls(Func<ShardRoute, bool> includes) =>
-    [
-        .. _calls.Open.Where(call => ShardOf(call.Route) is { } shard && includes(shard))
-            .OrderBy(call => call.Request.CallId),
-    ];
+    // The table also has the calls to other classes.
+    private CallRoute? RouteOf(OpenCall call) => call.Router == this ? (CallRoute?)call.Route : null;
 }

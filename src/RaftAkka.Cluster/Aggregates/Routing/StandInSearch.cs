@@ -14,10 +14,10 @@ internal sealed class StandInSearch(IShardNetwork network)
     private Task<IReadOnlyList<StandIn>>? _search;
     private int _ticks;
 
-    /// <param name="patience">How long an instance may take to answer; null if no shard needs one.</param>
-    public void Tick(TimeSpan? patience)
+    /// <param name="probeTimeout">How long an instance may take; null if no shard needs a stand-in.</param>
+    public void Tick(TimeSpan? probeTimeout)
     {
-        if (patience is not { } timeout)
+        if (probeTimeout is not { } timeout)
         {
             (_found, _search, _ticks) = ([], null, 0);
             return;
@@ -33,7 +33,7 @@ internal sealed class StandInSearch(IShardNetwork network)
 
     /// <summary>Callers that get the same answers choose the same, so a busy id keeps one queue.</summary>
     /// <param name="shard">Spreads the shards of a silent instance over the others.</param>
-    /// <param name="mustAnswer">Whether to pass over an instance that may only be paused.</param>
+    /// <param name="mustAnswer">Whether to skip an instance that may only be paused.</param>
     public string? Choose(int shard, bool mustAnswer) => _found.Where(one => one.Answers || !mustAnswer)
         .MaxBy(one => (MurmurHash.StringHash($"{shard} {one.Instance}"), one.Instance))?.Instance;
 }

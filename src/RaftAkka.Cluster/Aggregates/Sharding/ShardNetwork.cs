@@ -22,12 +22,15 @@ internal sealed class ShardNetwork : IShardNetwork
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EntryInterval = TimeSpan.FromMilliseconds(250);
 
+    private static readonly Postponed Joining = new("This instance has not joined its cluster yet.");
+
     // The region knows the address at once, but tells it only after it has looked for the shard's actor.
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromMilliseconds(20);
 
     private readonly InstanceNetwork _instance;
     private readonly AkkaRegion _region;
     private readonly RegionEntry _entry;
+    private readonly PeerCheck _peers;
     private readonly Akka.Cluster.Cluster _cluster;
     private readonly CoordinatedShutdown _shutdown;
     private readonly string _standIn;
@@ -35,10 +38,10 @@ internal sealed class ShardNetwork : IShardNetwork
     private readonly IActorRef _probeAnswers;
     private volatile HashSet<UniqueAddress> _withStandIn = [];
 
-    public ShardNetwork(InstanceNetwork instance, AggregateType type, AkkaRegion region)
+    public ShardNetwork(InstanceNetwork instance, AggregateType type, AkkaRegion region, PeerCheck peers)
     {
         var system = instance.System;
-        (_instance, _region, _entry) = (instance, region, new RegionEntry(system, region));
+        (_instance, _region, _peers, _entry) = (instance, region, peers, new RegionEntry(system, region));
         (_cluster, _shutdown) = (Akka.Cluster.Cluster.Get(system), CoordinatedShutdown.Get(system));
         _standIn = StandInShard.NameOf(type.Name);
         _shardNames = [.. Enumerable.Range(0, type.Options.Shards).Select(NameOf)];
@@ -56,6 +59,13 @@ internal sealed class ShardNetwork : IShardNetwork
 
     /// <summary>Is raised when the attempts of all open calls may be lost.</summary>
     public event Action? EntryChanged;
+
+    /// <summary>Why this instance makes no calls; null if it may.</summary>
+    public string? Obstacle => _region.Collision ?? _peers.Obstacle;
+
+    public Outcome? Refusal => Obstacle is { } obstacle
+        ? new Failed(AggregateFailure.Unavailable, obstacle)
+        : _peers.First.IsCompleted ? null : Joining;
 
     public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
 
@@ -100,7 +110,7 @@ internal sealed class ShardNetwork : IShardNetwork
 
     public async Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout)
     {
-        // An instance that has always been alone has nobody to pass over.
+        // An instance that has always been alone has no other instance to fail over from.
         if (!_instance.Stages.HasHadPeer) return [];
 
         var hosts = Hosts.FindAll(member => !_instance.Closed.Contains(member.Address));

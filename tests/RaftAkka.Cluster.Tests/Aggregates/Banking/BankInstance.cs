@@ -55,8 +55,8 @@ internal sealed class BankInstance : IShardRoute, IDisposable
             headers: new(() => _headers));
         Shard = new AggregateShard(Services);
         _calls = new CallTable(Services.Scheduler);
-        _caller = new AggregateCaller(Services, _calls, request =>
-            _network.ToHome(request.Id, shard => shard.Receive(request, _calls.OnReply)));
+        _caller = new AggregateCaller(Services, _calls, new DirectRouter(request =>
+            _network.ToHome(request.Id, shard => shard.Receive(request, _calls.OnReply))));
         _delivery = _bug == DeliveryBug.UsesReminderBrake
             ? new ReminderDelivery(
                 "account/",

@@ -100,7 +100,7 @@ public abstract class CartTest : IDisposable
     private protected AggregateCaller NewCaller(EngineServices services, Func<bool> mayHost)
     {
         var calls = new CallTable(Services.Scheduler);
-        return new AggregateCaller(services, calls, Send) { MayHost = mayHost };
+        return new AggregateCaller(services, calls, new DirectRouter(Send)) { MayHost = mayHost };
 
         void Send(AggregateRequest request)
         {

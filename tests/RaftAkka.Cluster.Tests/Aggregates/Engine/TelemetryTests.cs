@@ -385,7 +385,8 @@ public sealed class TelemetryTests : CopyTest
     {
         Start<TracedCart>();
         var calls = new CallTable(Services.Scheduler);
-        Caller = new AggregateCaller(Services, calls, request => Shard.Receive(request, calls.OnReply));
+        Caller = new AggregateCaller(
+            Services, calls, new DirectRouter(request => Shard.Receive(request, calls.OnReply)));
     }
 
     private byte[] StoredTrace() =>

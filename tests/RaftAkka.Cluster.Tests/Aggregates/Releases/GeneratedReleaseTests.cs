@@ -103,7 +103,8 @@ public sealed class GeneratedReleaseTests : IDisposable
                 isStopping: () => !_running.Contains(started!), () => _isShortOfMemory);
             services.Storing.ShortHistoryMax = ShortHistoryMax;
             var (shard, calls) = (new AggregateShard(services), new CallTable(services.Scheduler));
-            var caller = new AggregateCaller(services, calls, sent => shard.Receive(sent, calls.OnReply));
+            var caller = new AggregateCaller(
+                services, calls, new DirectRouter(sent => shard.Receive(sent, calls.OnReply)));
             return started = new Running(release, services, shard, caller);
         }
 

@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Routing;
 
@@ -17,6 +18,20 @@ public sealed class StandInTests : RoutingTest
 
         Assert.All(calls, call => Assert.True(call.IsCompletedSuccessfully));
         Assert.Equal("012345678", Read());
+    }
+
+    [Fact]
+    public void An_instance_that_may_make_no_more_calls_sends_no_open_one_to_a_stand_in()
+    {
+        Start<Logbook>();
+        Do(() => Sharding.Kill(Victim));
+        var call = Send(new Write("1"), seconds: 0.1);
+
+        Caller.Refusal = new Failed(AggregateFailure.Unavailable, "The numbers of shards differ.");
+        Pass(seconds: 3);
+
+        Assert.Equal(0, StoodIn);
+        Assert.Contains("shards differ", call.Exception?.InnerException?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

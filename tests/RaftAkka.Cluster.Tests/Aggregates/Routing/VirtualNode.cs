@@ -33,7 +33,7 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
         _store = VirtualSharding.Instance.StoreOf(Journal, Clock, settings);
         (_home, _standIn, _calls) = (new(services), new(services), new(services.Scheduler));
         Router = new ShardRouter(services, _calls, network: this);
-        _caller = new AggregateCaller(services, _calls, Router.Send);
+        _caller = new AggregateCaller(services, _calls, Router);
         var delivery = new AggregateDelivery(services, route: this, _store, settings);
         LostNotices = new LostNotices(delivery, services, _store, settings);
         Router.Rerouted += LostNotices.Repeat;
@@ -66,6 +66,8 @@ internal sealed class VirtualNode : IShardNetwork, IShardRoute, IDisposable
     public Action? BeforeNotice { get; set; }
 
     public bool IsOpen => true;
+
+    public Outcome? Refusal { get; set; }
 
     public bool CanProbe => true;
 

@@ -63,7 +63,7 @@ internal sealed class RivalCopies(VirtualInstance instance)
     {
         var services = ServicesOf(user);
         var calls = new CallTable(services.Scheduler);
-        return new AggregateCaller(services, calls, request =>
+        return new AggregateCaller(services, calls, new DirectRouter(request =>
         {
             onSend?.Invoke();
 
@@ -72,7 +72,7 @@ internal sealed class RivalCopies(VirtualInstance instance)
             ToEither(user, shard => shard.Receive(
                 sent with { Deadline = services.Scheduler.Now + left },
                 reply => Carry(user, () => calls.OnReply(reply), isLost: _crashed.Contains(shard))));
-        })
+        }))
         {
             MayHost = () => true,
         };
