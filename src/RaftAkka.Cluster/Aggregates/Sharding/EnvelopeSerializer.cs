@@ -80,7 +80,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 
     // The receiver of a probe uses only the call id, which holds the number of the shard.
     private static AggregateRequest ExpiredQuery(long callId) =>
-        new(callId, InputKind.Query, Id: "", new CommandKey($"{Guid.NewGuid():N}"), [], Now, default)
+        new(callId, InputKind.Query, Id: "", new CommandKey("probe"), [], Now, default)
         {
             Body = TypedBytes.Null,
         };

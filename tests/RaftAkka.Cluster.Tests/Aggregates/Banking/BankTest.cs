@@ -33,8 +33,8 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     private protected TimeSpan LeaderSkew { get; set; }
 
-    /// <summary>Whether the journal lacks the queries that 0.7.0 lacks.</summary>
-    private protected bool IsOfLastRelease { get; set; }
+    /// <summary>Whether the journal refuses to list messages, as it does for a limited role.</summary>
+    private protected bool RefusesLists { get; set; }
 
     /// <summary>If it is set, the journal answers one query at a time, and each takes this long.</summary>
     private protected TimeSpan? QueryTime { get; set; }
@@ -78,8 +78,8 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
             ? (_queriesEnd > Now ? _queriesEnd : Now) + time
             : Now + TimeSpan.FromMilliseconds(1);
         await _clock.DelayAsync(_queriesEnd - Now, default).ConfigureAwait(false);
-        if (IsOfLastRelease && RequestDecoder.Decode(query) is ListMessages or ListClaimedOnce)
-            throw new QueryFailedException("the request has the unknown kind 101.0") { IsFinal = true };
+        if (RefusesLists && RequestDecoder.Decode(query) is ListMessages or ListClaimedOnce)
+            throw new NotPermittedException("The role may not read all ids.");
 
         return await Journal.QueryAsync(query, consistency, timeout, cancellationToken).ConfigureAwait(false);
     }

@@ -292,10 +292,10 @@ public sealed class EraseWaitTests : BankTest
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void With_a_server_of_the_last_release_an_erase_does_not_wait_and_warns(bool hasOption)
+    public void An_erase_that_may_not_list_the_messages_does_not_wait_and_warns(bool hasOption)
     {
         Options.FailEraseIfMessagesPending = hasOption;
-        IsOfLastRelease = true;
+        RefusesLists = true;
         Check = _ => DelayAsync(seconds: 9);
         Pay("ann", ["bob"], isChecked: true);
 

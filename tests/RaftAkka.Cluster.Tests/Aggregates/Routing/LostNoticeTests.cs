@@ -22,10 +22,10 @@ public sealed class LostNoticeTests : RoutingTest
     [Theory]
     [InlineData(false, 0), InlineData(true, 5.2)]
     public void A_message_that_a_killed_instance_has_claimed_is_not_held_for_its_back_off(
-        bool isServerOld, double seconds)
+        bool refusesLists, double seconds)
     {
         Start<Logbook>();
-        IsOfLastRelease = isServerOld;
+        RefusesLists = refusesLists;
         foreach (var node in Sharding.Nodes)
             node.BeforeNotice = () =>
             {
@@ -33,7 +33,7 @@ public sealed class LostNoticeTests : RoutingTest
             };
 
         Send(new Forward("a", "1"), seconds: 0.1, id: "b");
-        Assert.Equal(isServerOld, Pending().Count == 1);
+        Assert.Equal(refusesLists, Pending().Count == 1);
         Pass(seconds);
 
         Assert.Empty(Pending());
