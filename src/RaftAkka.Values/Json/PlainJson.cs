@@ -7,14 +7,9 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Json;
 
-/// <summary>
-/// Values as System.Text.Json writes them. Servers of two versions read the same entries, so a value is only
-/// stored this way if the readers of earlier releases bring it back, too.
-/// </summary>
+/// <summary>Values as System.Text.Json writes them.</summary>
 internal sealed class PlainJson
 {
-    private readonly JsonSerializerOptions _releasedStates;
-
     public PlainJson(JsonSerializerOptions options, ListedConverters listed)
     {
         var own = options.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver();
@@ -27,13 +22,6 @@ internal sealed class PlainJson
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         });
         Shapes = new ShapeCatalog(strict) { Listed = listed };
-
-        // Fills the collections of read-only properties, which would otherwise stay empty.
-        _releasedStates = new JsonSerializerOptions(strict)
-        {
-            PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate,
-            TypeInfoResolver = resolver.WithAddedModifier(ReplaceInitialValues),
-        };
     }
 
     public ShapeCatalog Shapes { get; }
@@ -54,11 +42,9 @@ internal sealed class PlainJson
         return scratch.Finish();
     }
 
-    /// <summary>Reads as releases 70fefb1 and 0.2.0 do, which may lose values.</summary>
-    public object? ReadAsReleased(ReadOnlySequence<byte> json, Type type, ValueRole role) =>
-        role == ValueRole.State
-            ? JsonSerializer.Deserialize(ChunkBuffer.Open(json), type, _releasedStates)
-            : JsonSerializer.Deserialize(json.FirstSpan, type, Shapes.Options!);
+    /// <summary>Reads with System.Text.Json alone, which may lose values.</summary>
+    public object? Deserialize(ReadOnlySequence<byte> json, Type type) =>
+        JsonSerializer.Deserialize(json.FirstSpan, type, Shapes.Options!);
 
     /// <summary>Whether reading a state would change a static collection that a getter returns.</summary>
     public bool FillsStaticCollections(Shape state) => state.Parts.Append(state).Any(part =>
@@ -85,28 +71,6 @@ internal sealed class PlainJson
         new PlainWriter(json, role, ids, trailer).Write(value, Shapes.Of(type), options.GetTypeInfo(type));
         json.Flush();
         trailer.WriteBehindPlain(bytes, role);
-    }
-
-    // A new state may have initial values, such as a list with an item. The snapshot has the current ones.
-    private void ReplaceInitialValues(JsonTypeInfo info)
-    {
-        if (info.Kind != JsonTypeInfoKind.Object) return;
-
-        var filled = new List<Func<object, object?>>();
-        foreach (var property in info.Properties)
-        {
-            if (property.Set is not null)
-                property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
-            else if (property.Get is { } get && Shapes.Of(property.PropertyType).Clear is not null)
-                filled.Add(get);
-        }
-
-        if (filled.Count == 0) return;
-        info.OnDeserializing = state =>
-        {
-            foreach (var get in filled)
-                if (get(state) is { } all) Shapes.Of(all.GetType()).Clear?.Invoke(all, null);
-        };
     }
 
     private static void AddDerivedTypes(JsonTypeInfo info, ShapeCatalog unchanged)

@@ -5,9 +5,8 @@ namespace RaftAkka.Typed.Json;
 
 /// <summary>
 /// The field format as white space before plain JSON: a mark, then its Brotli stream with two bits in each
-/// character. Versions that only know plain JSON reject every other addition. They skip this one, so they
-/// still read the snapshots and replies that they could before. Commands never have a preamble, because all
-/// servers must decode them alike.
+/// character. Releases up to 0.8.0 stored snapshots this way. Only the result of a command still gets one,
+/// because its size is part of the replicated state.
 /// </summary>
 internal static class Preamble
 {

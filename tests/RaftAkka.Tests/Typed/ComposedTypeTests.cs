@@ -139,11 +139,6 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
         foreach (var message in (T[])[value, Make(random), Make(random), Make(random)])
             Assert.Equal(Show(message), Show(Trips.Told(message, codec)));
 
-        // An older server decodes the same command, or none if that is in the field format.
-        var request = Trips.Request(value, codec);
-        if (request is [(byte)'#', ..]) Assert.ThrowsAny<Exception>(() => Older(request));
-        else if (codec == Trips.Codec) Assert.Equal(expected, Show(Older(request)));
-
         // What release 70fefb1 wrote and brought back still comes back.
         byte[]? old = null;
         _ = Record.Exception(() => old = JsonSerializer.SerializeToUtf8Bytes(value, Trips.OlderServer));
@@ -154,7 +149,10 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
         }
 
         byte[][] stored =
-            [request, codec.EncodeReply(value, typeof(T), Strictness.Strict), Trips.Snapshot(value, codec)];
+        [
+            Trips.Request(value, codec), codec.EncodeReply(value, typeof(T), Strictness.Strict),
+            Trips.Snapshot(value, codec),
+        ];
         return (Describe([value, value, value], codec), stored);
 
         static T Older(byte[] request) => JsonSerializer.Deserialize<T>(request, Trips.OlderServer)!;

@@ -48,6 +48,6 @@ internal sealed record Decoded(object? Value, string? Refusal, List<string> Warn
         var (type, writer) = (value.GetType(), codec ?? Trips.Codec);
         return byFields
             ? FieldWriter.Write(value, writer.ShapeOf(type), role, strictness)
-            : writer.Encode(value, type, role, strictness, bothMax: role == ValueRole.Request ? 0 : 1 << 30);
+            : writer.Encode(value, type, role, strictness);
     }
 }

@@ -61,9 +61,7 @@ internal static class Refactoring<TOld, TNew>
             var chosen = role == ValueRole.Reply
                 ? new(codec.EncodeReply(value, type, Strictness.Strict))
                 : role == ValueRole.Message ? codec.EncodeMessage(value, type)
-                : codec.Encode(
-                    value, type, role, Strictness.Strict,
-                    bothMax: role == ValueRole.State ? long.MaxValue : 0);
+                : codec.Encode(value, type, role, Strictness.Strict);
             var fields = FieldWriter.Write(value, codec.ShapeOf(type), role, Strictness.Strict);
             yield return new(type.Display(), role, "as chosen", OutcomeOf(chosen, role));
             yield return new(type.Display(), role, "by fields", OutcomeOf(fields, role));

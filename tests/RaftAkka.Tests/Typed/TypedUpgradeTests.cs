@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Typed.Json;
+using RaftAkka.Typed.Shapes;
 using static RaftAkka.Tests.Typed.Trips;
 
 namespace RaftAkka.Tests.Typed;
@@ -79,15 +81,6 @@ public sealed class TypedUpgradeTests
     }
 
     [Fact]
-    public void An_older_server_reads_a_command_with_constants_and_caches()
-    {
-        var greeting = new Greeting("ann");
-        Assert.Equal("hello ann", greeting.Text);
-
-        Assert.Equal(greeting.Id, JsonSerializer.Deserialize<Greeting>(Request(greeting), OlderServer)!.Id);
-    }
-
-    [Fact]
     public void A_cache_that_a_query_fills_does_not_change_the_digest()
     {
         var greeting = new Greeting("ann");
@@ -100,21 +93,41 @@ public sealed class TypedUpgradeTests
     }
 
     [Fact]
-    public void An_older_server_reads_a_snapshot_with_shared_objects()
+    public void A_snapshot_with_shared_objects_has_only_its_fields()
     {
         List<int> shared = [1];
 
         var snapshot = Snapshot(new[] { shared, shared });
 
-        Assert.Equal([[1], [1]], JsonSerializer.Deserialize<int[][]>(snapshot.AsSpan(2), OlderServer)!);
+        Assert.StartsWith("#2{", Encoding.UTF8.GetString(snapshot.AsSpan(2)), StringComparison.Ordinal);
+        var read = Restore<List<int>[]>(snapshot);
+        Assert.Same(read[0], read[1]);
     }
 
     [Fact]
-    public void An_older_client_gets_the_part_of_a_reply_that_it_always_got()
+    public void A_snapshot_with_both_forms_as_0_8_0_wrote_it_keeps_its_shared_objects()
     {
-        var reply = Codec.EncodeReply(new Derived<int>(1), typeof(Base<int>), Strictness.Strict);
+        List<int> shared = [1];
+        var both = Codec.Encode(
+            new[] { shared, shared }, typeof(List<int>[]), ValueRole.State, Strictness.Strict,
+            bothMax: long.MaxValue);
+        Assert.True(both.FirstSpan.StartsWith(Preamble.Mark));
 
-        Assert.Equal(new Base<int>(7), JsonSerializer.Deserialize<Base<int>>(reply, OlderServer));
+        var read = Restore<List<int>[]>([0xF9, 1, .. both.ToArray()]);
+
+        Assert.Same(read[0], read[1]);
+    }
+
+    // The size of a result is part of the replicated state, and that of an answer is not.
+    [Fact]
+    public void Only_the_result_of_a_command_keeps_both_forms()
+    {
+        var result = Codec.EncodeReply(new Derived<int>(1), typeof(Base<int>), Strictness.Lenient);
+        var answer = Codec.EncodeReply(new Derived<int>(1), typeof(Base<int>), Strictness.Strict);
+
+        Assert.True(result.AsSpan().StartsWith(Preamble.Mark));
+        Assert.Equal(new Base<int>(7), JsonSerializer.Deserialize<Base<int>>(result, OlderServer));
+        Assert.True(answer.AsSpan().StartsWith(FieldFormat.Mark));
     }
 
     // These bytes are in logs and backups.

@@ -33,6 +33,8 @@ namespace RaftAkka.Typed;
 /// </remarks>
 public sealed class JsonStateMachineCodec : IStateMachineCodec
 {
+    private const int ResultBytesMax = IStateMachine.ResultBytesMax - Envelope.HeaderBytes;
+
     private readonly PlainJson _plain;
 
     /// <summary>Creates a codec.</summary>
@@ -78,9 +80,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     public void WriteState(Stream destination, object state, Type type)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        ChunkBuffer.Copy(
-            DeepStack.Run(() => Encode(state, type, ValueRole.State, Strictness.Strict, bothMax: long.MaxValue)),
-            destination);
+        var bytes = DeepStack.Run(() => Encode(state, type, ValueRole.State, Strictness.Strict));
+        ChunkBuffer.Copy(bytes, destination);
     }
 
     /// <inheritdoc/>
@@ -95,10 +96,14 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
     internal Shape ShapeOf(Type type) => _plain.Shapes.Of(type);
 
-    /// <summary>Encodes a reply so that clients that only know plain JSON still get what that has.</summary>
+    /// <summary>Encodes the answer to a query, which is strict, or the result of a command.</summary>
+    /// <remarks>
+    /// The bytes of a result must never change. The session table refuses commands and evicts sessions by the
+    /// size of its results, so another size could replay a log to another state.
+    /// </remarks>
     internal byte[] EncodeReply(object? value, Type type, Strictness strictness) => Encode(
         value, type, ValueRole.Reply, strictness,
-        bothMax: IStateMachine.ResultBytesMax - Envelope.HeaderBytes).ToArray();
+        bothMax: strictness == Strictness.Lenient ? ResultBytesMax : 0).ToArray();
 
     /// <summary>Encodes what Akka serializes. It decodes only what no proof shows to come back.</summary>
     internal ReadOnlySequence<byte> EncodeMessage(object? value, Type type)
@@ -135,8 +140,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         return bytes;
     }
 
-    // The JSON of a state is empty if it loses values. It is inexact if it only loses which objects are
-    // shared, for example.
+    // The JSON is empty if it cannot be written or read.
     private (ReadOnlySequence<byte> Json, bool IsExact) TryPlain(
         object? value, Shape shape, Type type, ValueRole role, Strictness strictness, long checkedMax)
     {
@@ -147,13 +151,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
             var json = _plain.Write(value, type, role, strictness);
             if (json.Length > checkedMax) return (json, true);
 
-            // No release reads a message with System.Text.Json alone.
-            if (role == ValueRole.Message) return (json, IsSame(ReadBack(json)));
-
-            var copy = _plain.ReadAsReleased(json, type, role);
-            if (IsSame(copy) && IsSame(ReadBack(json))) return (json, true);
-
-            return role != ValueRole.State || ValueDiff.AreSame(value, copy, shape) ? (json, false) : default;
+            var isResult = role == ValueRole.Reply && strictness == Strictness.Lenient;
+            return (json, (!isResult || IsSame(_plain.Deserialize(json, type))) && IsSame(ReadBack(json)));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
