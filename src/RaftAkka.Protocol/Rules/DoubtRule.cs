@@ -8,10 +8,8 @@ namespace RaftAkka.Protocol.Rules;
 /// longer shows what a candidate must have (§5.4.1). Deviation: the paper assumes stable storage.
 /// </summary>
 /// <remarks>
-/// Two losses escape these rules. If the cut includes a change of voters, entries that only the new voters
-/// have can be lost, provided that the server was the only voter before, or that the candidate runs an
-/// earlier release. Under a leader of an earlier release, so can cut entries that it had not yet committed
-/// when the server asked.
+/// One loss escapes these rules. If the cut includes a change of voters, and the server was the only voter
+/// before, entries that only the new voters have can be lost.
 /// </remarks>
 internal static class DoubtRule
 {

@@ -12,10 +12,9 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// leader's first entry and the changes of members. With identities and spares, the leader may take any
 /// member for silent and promote any learner, which allows more than the product does.
 /// <para>
-/// Only <see cref="ReadModel"/> has a delay between a request and its answer. No model has the votes that a
-/// doubtful server gives to a candidate of an earlier release. All but those of the bootstrap leave out
-/// failed elections, and the work of the last term's leader. Only <see cref="DoubtModel"/> has a leader's
-/// unsynced entries.
+/// Only <see cref="ReadModel"/> has a delay between a request and its answer. All models but those of the
+/// bootstrap leave out failed elections, and the work of the last term's leader. Only
+/// <see cref="DoubtModel"/> has a leader's unsynced entries.
 /// </para>
 /// </remarks>
 public sealed class SearchTests(ITestOutputHelper output)

@@ -1,8 +1,5 @@
-using Akka.Actor;
 using RaftAkka.Log;
-using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Simulation.Breaks;
-using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Faults;
 using RaftAkka.TestKit.Worlds;
 
@@ -73,25 +70,6 @@ public sealed class DamagedLogEnds
         Assert.DoesNotContain(story.World.Servers, server => server.IsDoubtful);
     }
 
-    [Theory, Numbers(1, 5)]
-    public void An_earlier_release_with_the_best_log_wins_among_doubtful_servers(int seed)
-    {
-        var story = Story.WithServers(seed % 2 == 0 ? 5 : 3, (ulong)seed, new IgnoresDoubts());
-        story.Puts("ann", "k");
-        var (leader, followers) = (story.Leader, story.Followers);
-        Story.Kills(followers, "before the last entry");
-        story.User("ann").Put("k");
-        story.RunFor(Story.Second / 10);
-        story.LosesAllPower("in a blackout");
-        Array.ForEach(followers, Tear);
-
-        story.World.StartServers();
-
-        story.RunUntil(() => story.World.Protocol.Elections == 2, "there is a new leader");
-        Assert.Equal(leader, story.Leader);
-        story.EndsWell();
-    }
-
     [Fact]
     public void A_torn_follower_rejoins_without_an_election_and_can_then_replace_the_leader()
     {
@@ -152,17 +130,5 @@ public sealed class DamagedLogEnds
     {
         var file = server.Disk.Files.Last(file => SegmentHeader.TryParseName(file.Key, out _)).Value;
         file.Flip(LogProofs.Records(file)[^1].End, 1);
-    }
-
-    // Candidates read replies as an earlier release does.
-    private sealed class IgnoresDoubts : Breakage
-    {
-        public override object Arriving(
-            World world, Host to, object message, IActorRef receiver, IActorRef sender) => message switch
-            {
-                VoteReply reply => reply with { Doubt = Term.Zero },
-                PreVoteReply reply => reply with { Doubt = Term.Zero },
-                _ => message,
-            };
     }
 }

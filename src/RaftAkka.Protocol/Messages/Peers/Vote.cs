@@ -29,7 +29,7 @@ internal sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMess
 {
     /// <summary>
     /// From a doubtful voter that has voted for the candidate: the last term whose entries it may have lost.
-    /// Otherwise 0. Earlier releases ignore it, so such a voter sets <see cref="Granted"/> only if that is safe.
+    /// Otherwise 0. Such a voter sets <see cref="Granted"/> only if the candidate's log covers the doubt.
     /// </summary>
     internal Term Doubt { get; init; }
 

@@ -70,14 +70,12 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted the pre-vote.</returns>
     public bool OnRequestPreVote(RequestPreVote request, bool refusesElections)
     {
-        Doubt.OnRequest(request.Header, request.LastLog);
-
         // While this server syncs its term or vote, the running election waits for it, and has not failed.
         var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom, request.LastLog)
             && !refusesElections && !lease.IsGranted && !disk.IsImpaired && !IsSyncing
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
         var reply = new PreVoteReply(server.Header, request.ProposedTerm, Granted: false);
-        if (granted) reply = reply with { Granted = Doubt.MayGrant(request.LastLog, isPreVote: true), Doubt = Doubt.Term };
+        if (granted) reply = reply with { Granted = IsSureOf(request.LastLog), Doubt = Doubt.Term };
         server.Tell(request.Header.Sender, reply);
         return granted;
     }
@@ -85,8 +83,6 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted its vote.</returns>
     public bool OnRequestVote(RequestVote request)
     {
-        Doubt.OnRequest(request.Header, request.LastLog);
-
         // A newer term only gets here if this server hears a leader. Then it does not answer.
         if (request.Header.Term > server.State.Term) return false;
 
@@ -107,10 +103,12 @@ internal sealed class Elections(
             Timeouts.OnElection(state.CommitIndex);
         }
 
-        var vote = new VoteReply(server.Header, Doubt.MayGrant(request.LastLog, isPreVote: false)) { Doubt = Doubt.Term };
+        var vote = new VoteReply(server.Header, IsSureOf(request.LastLog)) { Doubt = Doubt.Term };
         server.TellOnceDurable(state.HardStateWrite, candidate, vote);
         return true;
     }
+
+    private bool IsSureOf(EntryId candidateLast) => DoubtRule.Covers(Doubt.Term, candidateLast);
 
     private bool IsOfSameCluster(ServerId candidate, Configuration? list, uint restoredFrom, EntryId last) =>
         bootstrap.AgreesOnMembers(candidate, list)

@@ -12,9 +12,6 @@ namespace RaftAkka.Server.Roles;
 /// <summary>Applies the <see cref="DoubtRule"/> to this server's log and elections.</summary>
 internal sealed class LogDoubt(ServerContext server, Members members)
 {
-    // The latest request for votes or pre-votes from each server.
-    private readonly Dictionary<ServerId, (Term Term, EntryId Last)> _requests = [];
-
     private Term _led;
     private EntryId? _leaderLast;
     private TimeSpan _nextAsk = TimeSpan.MinValue;
@@ -61,26 +58,6 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         };
     }
 
-    /// <summary>Call for each request for a vote or a pre-vote.</summary>
-    public void OnRequest(MessageHeader header, EntryId last) =>
-        _requests[header.Sender] = (header.Term, last);
-
-    /// <summary>
-    /// Whether a candidate of an earlier release, which knows no doubts, may count this server's vote. It may
-    /// if it covers the doubt, or if the requests of all other voters show that none has a better log.
-    /// </summary>
-    /// <param name="last">The candidate's last entry.</param>
-    /// <param name="isPreVote">Whether the candidate asks for a pre-vote.</param>
-    public bool MayGrant(EntryId last, bool isPreVote)
-    {
-        // A request of the doubtful term proves nothing, as its sender may still get entries. It only lets
-        // one election end that term. More would keep the voters from sending their later requests.
-        var since = isPreVote && server.State.Term == Term ? Term.Zero : Term.Next;
-        return DoubtRule.Covers(Term, last)
-            || (members.Current.IsVoter(server.Id) && members.OtherVoters.All(voter =>
-                _requests.TryGetValue(voter, out var its) && its.Last <= last && its.Term >= since));
-    }
-
     /// <summary>Call when a leader's append matches the log up to an index.</summary>
     public void OnMatched(ServerId leader, LogIndex matched)
     {
@@ -99,7 +76,7 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         }
     }
 
-    /// <summary>Call for each read index. An earlier release only tells what it has committed.</summary>
+    /// <summary>Call for each read index.</summary>
     public void OnReply(ReadIndexReply reply)
     {
         if (reply.Id == OwnRequest)

@@ -1,5 +1,4 @@
 using RaftAkka.Log;
-using RaftAkka.Server.Roles;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
@@ -11,12 +10,14 @@ public sealed class LogDoubtTests : ServerStory
     private static readonly Term Four = new(4);
 
     [Fact]
-    public void A_doubtful_vote_is_a_refusal_for_an_earlier_release()
+    public void A_doubtful_vote_names_the_doubt_and_is_not_granted()
     {
         FollowsInDoubt();
 
+        var preVote = PreVoteFor(Ann, proposed: 5, last: Id(9, 4));
         var vote = VoteFor(Ann, term: 5, last: Id(9, 4));
 
+        Assert.Equal((false, Four), (preVote.Granted, preVote.Doubt));
         Assert.Equal((false, Four), (vote.Granted, vote.Doubt));
         Assert.False(VoteFor(Bea, term: 5, last: Id(9, 4)).Supports);   // The vote is spent all the same.
     }
@@ -27,22 +28,6 @@ public sealed class LogDoubtTests : ServerStory
         FollowsInDoubt();
 
         Assert.True(VoteFor(Ann, term: 6, last: Id(2, 5)).Granted);
-    }
-
-    [Fact]
-    public void An_earlier_release_gets_the_vote_once_no_voter_can_have_a_better_log()
-    {
-        FollowsInDoubt();
-        Assert.False(PreVoteFor(Ann, proposed: 5, last: Id(9, 4)).Granted);
-        Assert.False(PreVoteFor(Bea, proposed: 5, last: Id(8, 4)).Granted);
-        Assert.True(PreVoteFor(Ann, proposed: 5, last: Id(9, 4)).Granted);
-
-        // Bea could still accept entries of term 4 after her request.
-        Assert.False(VoteFor(Ann, term: 5, last: Id(9, 4)).Granted);
-
-        Assert.False(PreVoteFor(Ann, proposed: 6, last: Id(9, 4)).Granted);
-        PreVoteFor(Bea, proposed: 6, last: Id(8, 4));
-        Assert.True(VoteFor(Ann, term: 6, last: Id(9, 4)).Granted);
     }
 
     [Fact]
@@ -162,43 +147,6 @@ public sealed class LogDoubtTests : ServerStory
     }
 
     [Fact]
-    public void A_request_for_a_vote_also_shows_that_its_sender_has_no_better_log()
-    {
-        FollowsInDoubt();
-
-        Assert.False(VoteFor(Bea, term: 5, last: Id(8, 4)).Granted);
-
-        Assert.True(VoteFor(Ann, term: 6, last: Id(9, 4)).Granted);
-    }
-
-    [Fact]
-    public void Requests_of_the_doubtful_term_give_an_earlier_release_no_vote_in_it()
-    {
-        FollowsInDoubt(lastTerm: 3);
-        PreVoteFor(Bea, proposed: 5, last: Id(1, 3));
-
-        var vote = VoteFor(Ann, term: 4, last: Id(2, 3));
-
-        Assert.Equal((false, Four), (vote.Granted, vote.Doubt));
-    }
-
-    // It is asked because it has lost the entry that made it a voter, so it does not know the other voters.
-    [Theory]
-    [InlineData("ann sam", true)]
-    [InlineData("ann sam+", false)]
-    public void Only_a_voter_can_tell_that_all_voters_have_asked(string members, bool mayGrant)
-    {
-        var sam = new ServerFixture();
-        sam.Members.Assume(Members(members));
-        var doubt = new LogDoubt(sam.Server, sam.Members);
-        doubt.Recover(Disk.Opened(term: 4, vote: null, LogSlice.Empty, cached: 0) with { Doubt = Four });
-
-        doubt.OnRequest(Ann.Header(5), Id(9, 4));
-
-        Assert.Equal(mayGrant, doubt.MayGrant(Id(9, 4), isPreVote: false));
-    }
-
-    [Fact]
     public void The_leader_is_asked_for_its_last_entry_once_in_an_election_timeout_until_it_answers()
     {
         FollowsInDoubt();
@@ -212,11 +160,11 @@ public sealed class LogDoubtTests : ServerStory
         Assert.Empty(Ann.HearsAll().OfType<AskReadIndex>());
     }
 
-    private void FollowsInDoubt(int lastTerm = 4)
+    private void FollowsInDoubt()
     {
         Starts();
         Disk.Hears<OpenLog>();
-        Disk.Says(Disk.Opened(term: 4, vote: null, Entries(1, lastTerm), cached: 1) with { Doubt = Four });
+        Disk.Says(Disk.Opened(term: 4, vote: null, Entries(1, 4), cached: 1) with { Doubt = Four });
         OpensSnapshots(newest: null);
     }
 
