@@ -10,9 +10,9 @@ namespace RaftAkka.Cluster.Formation;
 /// store also has the keys of the original's nodes. So a reader first writes a question, and trusts only the
 /// keys that their nodes have written since.
 /// </summary>
-internal sealed class Announcements(LeaseStore store, TimeSpan timeToLive)
+internal sealed class Announcements(LeaseStore store)
 {
-    // The value of an announcement. Nodes of 0.3.0 write none, and never answer.
+    // The value of an announcement. Without it, a node of 0.8.0 takes the writer for an older one.
     private const string Format = "2";
 
     private static readonly TimeSpan AnswerInterval = TimeSpan.FromMilliseconds(500);
@@ -56,20 +56,18 @@ internal sealed class Announcements(LeaseStore store, TimeSpan timeToLive)
         var question = _question ??= await AskAsync(timeout).ConfigureAwait(false);
         while (true)
         {
-            // A node of 0.3.0 uses this store if its key outlasts a lease that nobody renews.
             var waited = store.Time.GetElapsedTime(question.Time);
             var all = await ReadAsync(service, timeout).ConfigureAwait(false);
-            var silent = all.Where(one => one.Revision < question.Revision)
-                .Where(one => !one.IsOlder || waited < 2 * timeToLive).ToList();
+            var silent = all.Where(one => one.Revision < question.Revision).ToList();
 
             // Without a live node, a list could make Cluster Bootstrap begin a second cluster.
-            if (silent.All(one => !one.IsOlder && waited > 4 * AnswerInterval))
+            if (silent.Count == 0 || waited > 4 * AnswerInterval)
                 return all.Except(silent).Select(one => one.Address);
             if (store.Time.GetElapsedTime(started) + ReadInterval >= timeout)
                 throw new TimeoutException(
                     $"The lookup of '{service}' has no result yet: it is unknown whether "
                     + $"{string.Join(", ", silent.Select(one => one.Address))} still use this store. Try "
-                    + $"again. For nodes of 0.3.0, that takes {2 * timeToLive.TotalSeconds} s.");
+                    + "again.");
 
             await Task.Delay(ReadInterval).ConfigureAwait(false);
         }
@@ -106,10 +104,10 @@ internal sealed class Announcements(LeaseStore store, TimeSpan timeToLive)
     private Announcement Parse(KeyValueEntry entry)
     {
         var parts = entry.KeyText[_folder.Length..].Split('/', 2);
-        return new(Uri.UnescapeDataString(parts[0]), parts[^1], entry.ModRevision, entry.Value.IsEmpty);
+        return new(Uri.UnescapeDataString(parts[0]), parts[^1], entry.ModRevision);
     }
 
     private sealed record Question(long Revision, long Time);
 
-    private sealed record Announcement(string Service, string Address, long Revision, bool IsOlder);
+    private sealed record Announcement(string Service, string Address, long Revision);
 }

@@ -19,7 +19,7 @@ internal sealed record LinkReport(bool HostsServer, IReadOnlySet<string> Missed)
             : null;
 }
 
-/// <summary>A member of 0.6.0 has no report, nor has one with another resolver.</summary>
+/// <summary>A member with another resolver has no report.</summary>
 internal sealed record MemberLinks(string Name, LinkReport? Report)
 {
     public bool Misses(string other) => Report?.Missed.Contains(other) == true;

@@ -10,8 +10,7 @@ namespace RaftAkka.Cluster.Formation;
 /// step may fail at any point, because the next one starts from what the store and Akka then say.
 /// </summary>
 internal sealed class Membership(
-    IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, TimeProvider time,
-    ILoggingAdapter log)
+    IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, ILoggingAdapter log)
 {
     private const string OwnJoin = "The application has joined this node to an Akka cluster by itself";
     private const string RemoveOwnJoin =
@@ -25,7 +24,6 @@ internal sealed class Membership(
     private KeptLease? _lease;
     private bool _hasFounded;
     private bool _hasOwnJoin;
-    private long? _waitsSince;
 
     // The lease during which the roster has shown this node as a member. The store keeps the node's keys
     // for longer than the node holds it, so until then no other Akka cluster can form.
@@ -148,14 +146,8 @@ internal sealed class Membership(
         }
     }
 
-    // A member of 0.3.0 does not answer. It uses this store if its key outlasts a lease that nobody renews.
-    private HashSet<string> SeedsIn(RosterView view)
-    {
-        _waitsSince ??= time.GetTimestamp();
-        var trustsOlder = time.GetElapsedTime(_waitsSince.Value) > 2 * timeToLive;
-        return [.. view.ActiveMembers.Where(
-            member => view.Answering.Contains(member) || (trustsOlder && view.Older.Contains(member)))];
-    }
+    private static HashSet<string> SeedsIn(RosterView view) =>
+        [.. view.ActiveMembers.Where(view.Answering.Contains)];
 
     private void Found(KeptLease lease)
     {

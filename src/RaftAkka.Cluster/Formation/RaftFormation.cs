@@ -46,7 +46,7 @@ public sealed class RaftFormation : IExtension
         var roster = new Roster(leases.Store.Client, prefix, Node.Name, leases.Store.Succession);
         var time = leases.Store.Time;
         var evictAfter = LinkTimes.EvictionDelay(system.Settings.Config, _cluster.DowningProvider.GetType());
-        _membership = new Membership(Node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, time, _log)
+        _membership = new Membership(Node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, _log)
         {
             JoinCheck = new JoinCheck(Node, _log),
             Links = evictAfter is { } delay ? new LinkMonitor(Node, roster, delay, time, _log) : null,

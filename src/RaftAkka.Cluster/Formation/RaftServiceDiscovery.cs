@@ -41,7 +41,7 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
 
         var leases = RaftLeases.Get(system);
         _store = leases.Store;
-        _announcements = new Announcements(_store, leases.HeartbeatTimeout);
+        _announcements = new Announcements(_store);
         if (announces) _ = AnnounceAsync(service, $"{host}:{port}", leases.HeartbeatTimeout);
     }
 

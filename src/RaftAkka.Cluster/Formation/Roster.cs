@@ -19,9 +19,6 @@ internal sealed record RosterView(
     /// </summary>
     public required IReadOnlySet<string> Answering { get; init; }
 
-    /// <summary>The members of 0.3.0, which never write their key again.</summary>
-    public required IReadOnlySet<string> Older { get; init; }
-
     /// <summary>The nodes whose successors have proved that their processes have ended.</summary>
     public required IReadOnlySet<string> Dead { get; init; }
 
@@ -45,7 +42,7 @@ internal sealed record RosterView(
 /// </remarks>
 internal sealed class Roster(IKeyValueClient store, string prefix, string self, Succession succession)
 {
-    // The value of every key but the reports. Nodes of 0.3.0 write none, and ignore it.
+    // The value of every key but the reports. Without it, a node of 0.8.0 takes the writer for an older one.
     private const string Format = "2";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
@@ -69,7 +66,6 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
         {
             Answering =
                 members.Where(other => RevisionOf(_members + other) > RevisionOf(_nodes + self)).ToHashSet(),
-            Older = members.Where(other => _entries[_members + other].Value.IsEmpty).ToHashSet(),
             AwaitsAnswer =
                 nodes.Except(members).Any(other => RevisionOf(_nodes + other) > RevisionOf(_members + self)),
             Dead = Below(_dead),

@@ -1,6 +1,4 @@
 using Akka.Cluster;
-using RaftAkka.KeyValue;
-using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.Cluster.Tests.Formation;
 
@@ -108,11 +106,10 @@ public sealed class FormationTests
     }
 
     // The original's members are in the copy's roster, and they neither answer nor renew there.
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task A_node_on_a_copied_store_never_dials_the_members_of_the_original(bool areOlder)
+    [Fact]
+    public void A_node_on_a_copied_store_never_dials_the_members_of_the_original()
     {
         var original = _world.Form(2);
-        if (areOlder) await WriteAsTheLastReleaseAsync(original[0]);
         Array.ForEach(original, node => node.IsCutOff = true);
         var rehearsal = _world.Start();
 
@@ -127,30 +124,7 @@ public sealed class FormationTests
     }
 
     [Fact]
-    public async Task A_member_of_the_last_release_is_joined_once_it_has_outlasted_its_lease()
-    {
-        var older = _world.Form(1)[0];
-        await WriteAsTheLastReleaseAsync(older);
-        var next = _world.Start();
-        next.Step();
-        next.Step();
-
-        _world.Pass(21);
-        next.Step();
-
-        Assert.Equal([older.Name], next.Seeds);
-    }
-
-    [Fact]
     public void No_order_of_events_lets_two_clusters_write() => Assert.All(Enumerable.Range(0, 40), RunSeed);
-
-    private static async Task WriteAsTheLastReleaseAsync(ModelNode node)
-    {
-        var store = new KeyValueClient(node);
-        await foreach (var entry in store.ListAsync("c/"))
-            await store.TransactAsync(
-                new Transaction { Then = [Operation.Put(entry.KeyText, "", entry.Lease)] });
-    }
 
     private static void RunSeed(int seed)
     {

@@ -37,7 +37,7 @@ internal sealed class FormationWorld
     public IEnumerable<ModelNode> Writers => Nodes.Where(node => node.Membership.Obstacle is null);
 
     /// <param name="place">What its directory proves; null for nothing.</param>
-    /// <param name="reportsLinks">A node of 0.6.0 does not.</param>
+    /// <param name="reportsLinks">A node with another resolver does not.</param>
     public ModelNode Start(string? place = null, bool reportsLinks = true)
     {
         Nodes.Add(new ModelNode(this, $"n{Nodes.Count + 1}", place, reportsLinks));
@@ -113,7 +113,7 @@ internal sealed class ModelNode : ILinkedNode, IRaftClient
         Leases = new LeaseStore(new KeyValueClient(this), "c/", world.Clock, NoLogger.Instance, place);
         var roster = new Roster(Leases.Client, "c/", name, Leases.Succession);
         var log = Log;
-        Membership = new Membership(this, roster, Leases.Keeper, FormationWorld.TimeToLive, world.Clock, log)
+        Membership = new Membership(this, roster, Leases.Keeper, FormationWorld.TimeToLive, log)
         {
             JoinCheck = reportsLinks ? new(this, log) : null,
             Links = reportsLinks ? new(this, roster, FormationWorld.EvictionDelay, world.Clock, log) : null,

@@ -27,7 +27,6 @@ public sealed class DiscoveryTests : IDisposable
             "it is announced", () => store.Client.GetAsync($"{Folder}/MyShop/127.0.0.1:{port}"),
             entry => entry is not null);
         await store.Client.PutAsync($"{Folder}/MyShop/original:1", "2");
-        await store.Client.PutAsync($"{Folder}/old/original:2", "");
 
         foreach (var name in (string[])["MyShop", "myshop"])
         {
@@ -36,11 +35,8 @@ public sealed class DiscoveryTests : IDisposable
             Assert.Equal(port, Assert.Single(found.Addresses).Port);
         }
 
-        // A node of 0.3.0 never answers, so only a key that outlasts its lease shows that it lives.
-        var unknown = await Assert.ThrowsAsync<TimeoutException>(() =>
-            new Announcements(store, TimeSpan.FromHours(1)).FindAsync("old", TimeSpan.FromSeconds(2.5)));
-        Assert.Contains("unknown whether original:2", unknown.Message, StringComparison.Ordinal);
-        Assert.Equal(
-            ["original:2"], await new Announcements(store, TimeSpan.Zero).FindAsync("old", Patience.Limit));
+        var unknown = await Assert.ThrowsAsync<TimeoutException>(
+            () => new Announcements(store).FindAsync("MyShop", TimeSpan.FromSeconds(1)));
+        Assert.Contains("original:1", unknown.Message, StringComparison.Ordinal);
     }
 }
