@@ -87,23 +87,17 @@ internal sealed class WatchStream
     private async Task<long> CurrentRevisionAsync() =>
         Decode(await AskAsync(new WatchCursor(-1), waits: true).ConfigureAwait(false)).Next.After;
 
-    private async Task<ReadOnlyMemory<byte>> AskAsync(WatchCursor cursor, bool waits)
+    private Task<ReadOnlyMemory<byte>> AskAsync(WatchCursor cursor, bool waits)
     {
         // A watch that begins with the current revision needs a current one.
         var reads = cursor.After < 0 || !waits ? ReadConsistency.Linearizable : _reads;
-        var request = new WatchRequest(_query, cursor, IsCurrent: reads == ReadConsistency.Linearizable);
-        var reply = await SendAsync(request).ConfigureAwait(false);
-        if (!_isRunning || ReplyReader.Status(reply) != ReplyStatus.Compacted) return reply;
-
-        // Only the second attempt has the flag: 0.1.1 refuses it, and without it 0.2.0 ends a watch that it
-        // could continue. The release level cannot decide this. Those releases tell it only in their status,
-        // which IRaftClient lacks, and the client may send a poll again to a server of another release.
-        var second = await SendAsync(request with { IsRunning = true }).ConfigureAwait(false);
-        return ReplyReader.Status(second) == ReplyStatus.Malformed ? reply : second;
-
-        Task<ReadOnlyMemory<byte>> SendAsync(WatchRequest watch) => waits
-            ? _raft.LongPollAsync(Request.Watching(watch), reads, _stop)
-            : _raft.QueryAsync(Request.Watching(watch), reads, cancellationToken: _stop);
+        var request = new WatchRequest(_query, cursor, IsCurrent: reads == ReadConsistency.Linearizable)
+        {
+            IsRunning = _isRunning,
+        };
+        return waits
+            ? _raft.LongPollAsync(Request.Watching(request), reads, _stop)
+            : _raft.QueryAsync(Request.Watching(request), reads, cancellationToken: _stop);
     }
 
     private IReadOnlyList<RevisionChanges> Take(ReadOnlyMemory<byte> reply)

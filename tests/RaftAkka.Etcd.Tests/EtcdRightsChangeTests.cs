@@ -124,30 +124,6 @@ public sealed class EtcdRightsChangeTests(ClusterWithUsers cluster) : IClassFixt
         Assert.StartsWith("200 ", await user.PostAsync($"/v3/{method}", body));
     }
 
-    [Theory, InlineData("permission", "ann"), InlineData("role", "bea"), InlineData("deletion", "ann")]
-    [InlineData("enable", "ann bea root")]
-    public void For_release_0_3_0_a_change_replaces_the_affected_secrets(string change, string users)
-    {
-        var before = new Proto.Accounts();
-        foreach (var name in (string[])["ann", "bea", "root"])
-        {
-            before.AddUser(name, hash: null);
-            before.AddRole(name);
-            before.GrantRole(name, name);
-        }
-
-        var after = before.Clone();
-        if (change == "permission") after.GrantPermission("ann", new() { Key = Bytes("a") });
-        else if (change == "role") after.RevokeRole("bea", "bea");
-        else if (change == "deletion") after.DeleteRole("ann");
-        else after.Enable(true);
-
-        after.EndTokensForOlderEndpoints(before);
-
-        var replaced = after.Users.Keys.Where(name => after.User(name).Secret != before.User(name).Secret);
-        Assert.Equal(users.Split(' '), replaced);
-    }
-
     // etcd stores a permission twice if another one has the same key, and an import keeps both.
     [Theory, InlineData(false), InlineData(true)]
     public void A_permission_that_a_role_has_twice_is_removed_whole(bool keepsReading)

@@ -115,21 +115,6 @@ internal static class AccountChanges
     }
 
     /// <summary>
-    /// An endpoint of release 0.3.0 keeps the rights that it has found for a user until the user's secret
-    /// changes. So while a member has that release, each change must end the tokens that it affects.
-    /// </summary>
-    public static void EndTokensForOlderEndpoints(this Accounts all, Accounts before)
-    {
-        foreach (var (name, user) in all.Users)
-            if (all.Enabled != before.Enabled || !user.Equals(before.Users.GetValueOrDefault(name))
-                || user.Roles.Any(HasChanged))
-                EndTokens(user);
-
-        bool HasChanged(string role) =>
-            !Equals(all.Roles.GetValueOrDefault(role), before.Roles.GetValueOrDefault(role));
-    }
-
-    /// <summary>
     /// Gives imported users their first secrets. Each server imports by itself, so they cannot be random.
     /// </summary>
     public static void DeriveSecrets(this Accounts all)

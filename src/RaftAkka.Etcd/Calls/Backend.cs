@@ -8,7 +8,6 @@ using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Memory;
-using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
@@ -135,8 +134,8 @@ internal sealed class Backend : IAsyncDisposable
     public CancellationToken Stopping { get; }
 
     /// <summary>
-    /// Call before a caller's request goes to the leader. Until the first record, a member may run release
-    /// 0.2.0, so requests have no guard, and only the leader can tell that there still are no users.
+    /// Call before a caller's request goes to the leader. Until the first record, requests have no
+    /// guard, so only the leader can tell that there still are no users.
     /// </summary>
     public async ValueTask PrepareAsync(TimeSpan timeout, CancellationToken stop)
     {
@@ -187,38 +186,26 @@ internal sealed class Backend : IAsyncDisposable
     {
         for (var logged = false; ; await Task.Delay(RetryDelay, Stopping).ConfigureAwait(false))
         {
-            string obstacle;
             try
             {
                 var status = await Client.StatusAsync(StatusTimeout, Stopping).ConfigureAwait(false);
                 if (!status.HasQuorum) continue;
 
-                // An older server could not apply the command, and there is no way back.
-                var older = status.Servers.FirstOrDefault(one => one.Status?.Release < ReleaseLevel.V020);
-                var leader = status.Servers.FirstOrDefault(one => one.Server == status.Leader)?.Status;
-                if (older is null && leader?.SharedRelease is null or >= ReleaseLevel.V020)
-                {
-                    Member.Floor.Raise(await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false));
+                Member.Floor.Raise(await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false));
 
-                    // This also reads the records, and changes them only after an import.
-                    await Records.ChangeAsync(
-                            AccountChanges.RecordName, AccountChanges.ReplaceDerivedSecrets, Stopping)
-                        .ConfigureAwait(false);
-                    return;
-                }
-
-                obstacle = older is null
-                    ? "A member that is down may run an older version. Upgrade it, or remove it."
-                    : $"Server {older.Server} runs an older version. Upgrade it.";
+                // This also reads the records, and changes them only after an import.
+                await Records.ChangeAsync(
+                        AccountChanges.RecordName, AccountChanges.ReplaceDerivedSecrets, Stopping)
+                    .ConfigureAwait(false);
+                return;
             }
             catch (Exception failure) when (!Stopping.IsCancellationRequested)
             {
-                obstacle = failure.Message;
+                if (!logged)
+                    Log.Warning(
+                        LogId.EtcdWaiting, "etcd endpoint: calls wait for the store. {0}", failure.Message);
+                logged = true;
             }
-
-            if (!logged)
-                Log.Warning(LogId.EtcdWaiting, "etcd endpoint: calls wait for the store. {0}", obstacle);
-            logged = true;
         }
     }
 }

@@ -129,7 +129,6 @@ internal sealed class EndpointCaller(
                 continue;
             }
 
-            // Until the first record, a member may run release 0.2.0, which knows no guards.
             var ofLeases = rights.LeaseKeys is { } keys && Guard.LeasesOf(request.Span).Any() ? keys : null;
             var reply =
                 await send(version == 0 ? request : new Guard(version, ofLeases).Around(request.Span));

@@ -14,8 +14,6 @@ namespace RaftAkka.Etcd.Calls;
 /// <param name="server">The endpoint's own server.</param>
 internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
 {
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(2);
-
     private readonly Lock _gate = new();
     private volatile RecordTable _newest = RecordTable.Empty;
     private Task _fetch = Task.CompletedTask;
@@ -31,8 +29,6 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
     {
         var reply = await Queueing.WithinTimeout.RunAsync(
             () => client.QueryAsync(RecordChange.VersionQuery, ReadConsistency.Linearizable, timeout, stop));
-
-        // Release 0.2.0 refuses the query, and only answers at all while there has never been a record.
         await CatchUpAsync(ReplyReader.Revision(reply) ?? 0, stop);
     }
 
@@ -87,7 +83,6 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
                 var value = change(old?.Value);
                 if (value is null ? old is null : old?.Value.SequenceEqual(value) is true) return;
 
-                if (table.Version == 0) await RequireThisReleaseAsync(stop);
                 if (await SendAsync(new RecordChange(name, old?.Version ?? 0, value), stop)) return;
             }
         }
@@ -121,22 +116,4 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
         $"raftakka: the record '{change.Name}' does not fit. Users and roles may take "
         + $"{RecordTable.ValueBytesMax >> 10} KiB, and all records of the endpoints "
         + $"{RecordTable.BytesMax >> 10} KiB. Nothing was changed. Delete some.");
-
-    // An older server could not apply the command, and there is no way back. After a restart of the whole
-    // cluster, nobody knows the release of a member that is down.
-    private async Task RequireThisReleaseAsync(CancellationToken stop)
-    {
-        var servers = (await client.StatusAsync(StatusTimeout, stop)).Servers;
-        foreach (var member in servers.SelectMany(one => one.Status?.View.Roster ?? [])
-                     .Concat(server.View.Roster))
-        {
-            var status = servers.FirstOrDefault(one => one.Status?.Server == member.Server)?.Status;
-            if (status is null || status.Release < ReleaseLevel.V030)
-                throw EtcdErrors.Of(
-                    StatusCode.FailedPrecondition,
-                    $"raftakka: this needs a release after 0.2.0 on every member, and {member.Server} "
-                    + (status is null ? "does not answer. Start it" : "runs an older one. Upgrade it")
-                    + ", or remove it. Nothing was changed.");
-        }
-    }
 }

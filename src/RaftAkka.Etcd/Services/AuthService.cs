@@ -1,13 +1,9 @@
-using System.Diagnostics;
 using Google.Protobuf;
 using RaftAkka.Access;
-using RaftAkka.Client;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
-using RaftAkka.Hosts;
 using RaftAkka.Inbound;
-using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Services;
 
@@ -16,9 +12,6 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="warnings">The log for wrong passwords.</param>
 internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 {
-    // A change takes this long while a server is silent, until a dial to it has failed.
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
-
     private readonly Passwords _passwords = new(() => Task.Delay(Passwords.Penalty));
 
     public void Bind(EtcdRoutes routes)
@@ -86,27 +79,6 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     {
         await call.Caller.RefreshAsync(call.Aborted);
         call.Require(Roles.Admin);
-    }
-
-    // The leader remembers the release of a silent member. The own server may not have heard of any yet.
-    private static async Task<bool> HasOlderMemberAsync(EndpointCall call)
-    {
-        var dials = RaftHost.Of(call.Backend.System).Dials;
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < call.Timeout;)
-        {
-            var cluster = await call.Backend.Client.AskAsync(
-                new StatusCall(StatusTimeout) { Until = HaveAllRunningAnswered }, call.Aborted);
-            if (cluster.Servers.FirstOrDefault(one => one.Server == cluster.Leader)?.Status is { } leader)
-                return leader.SharedRelease <= ReleaseLevel.V030
-                    || cluster.Servers.Any(one => one.Status?.Release <= ReleaseLevel.V030);
-
-            await call.Backend.Records.RefreshAsync(call.Aborted);   // Waits for the election.
-        }
-
-        throw EtcdErrors.TimedOut;
-
-        bool HaveAllRunningAnswered(ClusterStatus cluster) => cluster.Leader is not null
-            && cluster.Servers.All(one => one.Status is not null || dials.At(one.Address) is not null);
     }
 
     private static AuthStatusResponse GetStatus(AuthRequest _, EndpointCall call)
@@ -181,7 +153,6 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     private async Task<AuthResponse> ChangeAsync(EndpointCall call, Action<Accounts> change)
     {
         await RequireAdminAsync(call);   // Others take no place in the queue of changes.
-        var hasOlderMember = await HasOlderMemberAsync(call);
         await call.Backend.Records.ChangeAsync(AccountChanges.RecordName, Changed, call.Aborted);
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
@@ -193,7 +164,6 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
             var (before, all) = (AccountChanges.Parse(record), AccountChanges.Parse(record));
             change(all);
             if (all.Equals(before)) return record;
-            if (hasOlderMember) all.EndTokensForOlderEndpoints(before);
             if (rules is { LimitsWriters: false })
                 throw EtcdErrors.Of(
                     Grpc.Core.StatusCode.FailedPrecondition,

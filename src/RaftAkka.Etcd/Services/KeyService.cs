@@ -36,13 +36,9 @@ internal static class KeyService
 
     public static async Task<TxnResponse> TransactAsync(TxnRequest request, EndpointCall call)
     {
-        var (max, records) = (call.Backend.Options.TransactionOperationsMax, call.Backend.Records);
+        var max = call.Backend.Options.TransactionOperationsMax;
         var transaction = KeyRequests.Transaction(request, max);
         var isLong = max > KeyValueLimits.OperationsMax && TransactionRules.IsLong(transaction);
-
-        // Release 0.2.0 could not apply it. A record is only written once no member has that release.
-        if (isLong && records.Current.Version == 0)
-            await records.ChangeAsync("long-transactions", _ => [], call.Aborted);
         if (KeyRequests.ReturnsEntries(request)) await call.QueueForAnswerAsync();
         var result = await call.Store.TransactAsync(
             transaction, Reads(KeyRequests.IsSerializable(request)), call.Aborted,
