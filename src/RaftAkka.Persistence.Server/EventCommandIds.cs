@@ -40,7 +40,7 @@ internal sealed class EventCommandIds(JournalClient journal, Feed feed, ToolCons
     {
         try
         {
-            return await journal.QueryNewAsync(new ExportCommandIds(after), NoneEver, stop);
+            return await journal.QueryAsync(new ExportCommandIds(after), stop);
         }
         catch (NotPermittedException)
         {

@@ -111,7 +111,6 @@ internal sealed class ViewVerbs(ToolConsole console)
             place, failure);
     }
 
-    // Any command of views ends the way back to 0.3.0, so a mistyped name sends none.
     private async Task<int> RemoveAsync(VerbRun run)
     {
         var (name, events) = (run.Line.GetRequiredValue(_removed), run.Line.GetRequiredValue(_events));

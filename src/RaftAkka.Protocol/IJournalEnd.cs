@@ -11,4 +11,7 @@ internal interface IJournalEnd
 
     /// <summary>The feature level that a server needs to open the state.</summary>
     byte FeatureLevelOfState { get; }
+
+    /// <summary>The feature level of the oldest release that is supported as a peer.</summary>
+    byte FeatureLevelMin => 0;
 }

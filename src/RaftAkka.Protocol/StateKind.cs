@@ -42,7 +42,7 @@ internal readonly record struct StateKind(byte Number)
     };
 }
 
-/// <summary>What a server tells its peers about state machines. Releases up to 0.5.0 tell nothing.</summary>
+/// <summary>What a server tells its peers about state machines.</summary>
 /// <param name="Own">The kind that the server runs.</param>
 /// <param name="Recorded">The kind that its cluster has recorded, as far as the server knows.</param>
 internal readonly record struct KindReport(StateKind Own, StateKind Recorded);

@@ -39,9 +39,6 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     /// <summary>Commands of a higher feature level are refused, as a leader refuses them.</summary>
     public byte LevelOfMembers { get; set; } = byte.MaxValue;
 
-    /// <summary>Queries of a higher feature level fail with the words of released servers.</summary>
-    public byte LevelOfQueries { get; set; } = byte.MaxValue;
-
     /// <summary>The next command of the client fails with it, and is not applied.</summary>
     public Exception? NextFailure { get; set; }
 
@@ -173,9 +170,6 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         lock (_polls)
         {
             Queries++;
-            if (Machine.FeatureLevelOf(query.Span) > LevelOfQueries)
-                throw new QueryFailedException($"the request has format {query.Span[1]}") { IsFinal = true };
-
             Machine.EndBatch(default);
             using var view = _state.OpenView();
             return Task.FromResult(

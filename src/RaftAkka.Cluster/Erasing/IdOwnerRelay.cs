@@ -23,7 +23,7 @@ internal sealed class IdOwnerRelay(JournalConnection journal) : UntypedActor
     public static void Start(ExtendedActorSystem system, JournalConnection journal) =>
         system.SystemActorOf(Props.Create<IdOwnerRelay>(journal).WithDeploy(Deploy.Local), Name);
 
-    /// <summary>Leaves out an instance that does not answer, or runs 0.7.0.</summary>
+    /// <summary>Leaves out an instance that does not answer.</summary>
     public static async Task<IdOwners> AskAllAsync(
         ActorSystem system, JournalConnection journal, string id, CancellationToken token)
     {

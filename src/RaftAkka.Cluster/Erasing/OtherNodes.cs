@@ -26,7 +26,7 @@ internal static class OtherNodes
     {
         try
         {
-            // A node of an earlier release lacks the actor, and says so at once.
+            // A node that lacks the actor says so at once.
             var actor = await selection.ResolveOne(timeout).ConfigureAwait(false);
             return await actor.Ask<string>(question, timeout).ConfigureAwait(false);
         }

@@ -36,7 +36,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
 
                 await MarkAsync(leases, new AdoptReminders().Encode()).ConfigureAwait(false);
 
-                // A new journal has no way back to an earlier release to keep.
+                // A new journal has no entries that need the rules before level 2.
                 if (isNew) await MarkAsync(leases, new AdoptRules().Encode()).ConfigureAwait(false);
                 return;
             }
@@ -56,7 +56,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
         }
     }
 
-    // The leader refuses the mark until every server has told its release.
+    // A leader of 0.8.0 refuses the mark until every server has told its release.
     private async Task MarkAsync(LeaseStore leases, byte[] mark)
     {
         while (!leases.IsDisposed)

@@ -59,8 +59,8 @@ internal sealed class PeerInterests(ActorSystem system, string projection, Event
         var open = unlisted.Where(one => !peer.Wants.ContainsKey(one)).ToList();
         try
         {
-            // An instance of 0.7.0 has no such actor. While a link is down, dead letters deny every actor, so
-            // a denial only counts if it is repeated after the guardian has answered.
+            // While a link is down, dead letters deny every actor. So a denial only counts if it is repeated
+            // after the guardian has answered.
             var path = InterestActor.PathOf(peer.Address);
             peer.Actor ??= await FindAsync(path, stop).ConfigureAwait(false);
             if (peer.Actor is null && await FindAsync(path.Parent, stop).ConfigureAwait(false) is null)

@@ -66,7 +66,7 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     {
         Token = plan.Random.NextInt64(1, long.MaxValue);
         _hasStrayHandler = plan.Handlers.HasAbandoned(worker);
-        if (_hasStrayHandler) await plan.Client.Journal.AdoptRulesAsync(stop).ConfigureAwait(false);
+        if (_hasStrayHandler) await plan.Client.Journal.TryAdoptRulesAsync(stop).ConfigureAwait(false);
 
         var claimed = await SendAsync(_hasStrayHandler, stop).ConfigureAwait(false) as SlicesClaimed;
         _wasGranted = claimed is not null;
@@ -115,7 +115,8 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     {
         var hasStrayHandler = plan.Handlers.HasAbandoned(worker);
         var sends = hasStrayHandler
-            ? !owner.HasStrayHandler && await plan.Client.Journal.AdoptRulesAsync(stop).ConfigureAwait(false)
+            ? !owner.HasStrayHandler
+                && await plan.Client.Journal.TryAdoptRulesAsync(stop).ConfigureAwait(false)
             : owner.MayRun;
         if (sends) await SendAsync(hasStrayHandler, stop).ConfigureAwait(false);
     }

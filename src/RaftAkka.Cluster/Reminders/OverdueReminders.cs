@@ -22,7 +22,6 @@ internal sealed class OverdueReminders(
     private readonly Lock _following = new();
     private StoredReminder? _followed;
     private long? _roleRefusedAt;
-    private long? _queryRefusedAt;
 
     /// <summary>Follows a reminder that was pending a moment ago, unless an older one is followed.</summary>
     public void Report(StoredReminder reminder)
@@ -86,18 +85,6 @@ internal sealed class OverdueReminders(
         return found;
     }
 
-    private async Task<List<StoredReminder>> SearchAsync(byte[] prefix, long before, CancellationToken token)
-    {
-        if (!IsRecent(_queryRefusedAt))
-        {
-            var found = await journal.FindOldestReminderAsync(prefix, before, token).ConfigureAwait(false);
-            if (found is not null) return found;
-
-            _queryRefusedAt = clock.GetTimestamp();
-        }
-
-        // Older servers cannot search. One page has all reminders of a small journal.
-        return await journal.QueryNewAsync(new ListReminders(prefix, CountMax: 1000), [], token)
-            .ConfigureAwait(false);
-    }
+    private Task<List<StoredReminder>> SearchAsync(byte[] prefix, long before, CancellationToken token) =>
+        journal.QueryAsync(new FindOldestReminder(prefix, before), token);
 }

@@ -96,8 +96,8 @@ internal sealed record ApplicationOverview(
             default:
                 yield return new(
                     key, $"The instance {name} gives no report",
-                    "It runs, but does not tell its problems. Releases up to 0.7.0 never do. This page only "
-                    + "has those that the journal knows. See its health checks and its log.");
+                    "It runs, but does not tell its problems. This page only has those that the journal "
+                    + "knows. See its health checks and its log.");
                 break;
         }
     }

@@ -62,7 +62,7 @@ internal sealed class InstanceSurvey(ActorSystem system, TimeSpan timeout)
             name, address, $"It has not answered within {timeout.TotalSeconds:0} s.");
         if (isUnreachable) return silence with { Reason = "The Akka cluster cannot reach it." };
 
-        // An older release would log the question as a dead letter, so it only gets Akka's Identify.
+        // An instance without the actor would log the question as a dead letter, but not an Identify.
         var actors = new MemberActors(system, member.Address, timeout);
         var identity = await actors.IdentifyAsync(ReportActor.Name).ConfigureAwait(false);
         if (identity is null) return silence;

@@ -3,8 +3,7 @@ using Akka.Actor;
 namespace RaftAkka.Cluster.Reporting;
 
 /// <summary>
-/// Answers a string with this instance's <see cref="InstanceReport"/>, and does nothing until then. Releases
-/// up to 0.7.0 lack this actor.
+/// Answers a string with this instance's <see cref="InstanceReport"/>, and does nothing until then.
 /// </summary>
 internal sealed class ReportActor(Func<Task<InstanceReport>> report) : UntypedActor
 {

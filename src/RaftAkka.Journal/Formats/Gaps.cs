@@ -6,7 +6,6 @@ namespace RaftAkka.Persistence.Formats;
 /// <param name="SurvivedId">The position of the last id that survived.</param>
 internal readonly record struct Gap(long Survived, long Resumed, long SurvivedId = long.MaxValue)
 {
-    /// <summary>Clients of 0.3.0 recognize the failure of a query by its first six words.</summary>
     public string Explanation =>
         $"The journal was restored or recovered, and has lost its events after offset {Survived}, or given "
         + "them new offsets. This reader had got further, so it stops. Undo what it took from them and "

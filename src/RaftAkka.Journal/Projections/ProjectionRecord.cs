@@ -56,11 +56,6 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     /// <summary>The writer of the events that a projection emits.</summary>
     public static byte[] WriterOf(ReadOnlySpan<byte> name) => [.. "projection:"u8, .. name];
 
-    /// <summary>The events that workers retry. Each has stored the offset just before its event.</summary>
-    public IEnumerable<long> FailedOffsets() => Enumerable.Range(0, Owners.Length)
-        .Where(worker => !Owners[worker].Failure.IsEmpty)
-        .Select(worker => LowestOffset(SlicesOf(worker)) + 1);
-
     public static ProjectionRecord Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);

@@ -71,7 +71,7 @@ internal enum SnapshotExtras
     LastOffsetAndEvents = 2,
 }
 
-/// <summary>Reads the newest snapshot of an id within a range. Servers of 0.2.0 send no extras.</summary>
+/// <summary>Reads the newest snapshot of an id within a range.</summary>
 internal sealed record FindSnapshot(
     ReadOnlyMemory<byte> Id, SnapshotRange Range, SnapshotExtras Extras = SnapshotExtras.None)
     : JournalQuery<FoundSnapshot>

@@ -59,6 +59,8 @@ public sealed class JournalMachine :
 
     byte IJournalEnd.FeatureLevelOfState => _state?.Counters.Level ?? 0;
 
+    byte IJournalEnd.FeatureLevelMin => RequestFrame.FeatureLevelMin;
+
     private JournalState State =>
         _state ?? throw new InvalidOperationException("The machine has no state yet.");
 

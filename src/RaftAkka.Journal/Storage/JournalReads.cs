@@ -59,7 +59,7 @@ internal static class JournalReads
         };
     }
 
-    /// <summary>The server fails such a query, so that clients of 0.2.0 get the error, too.</summary>
+    /// <summary>Fails a query whose position lies in a gap.</summary>
     /// <exception cref="InvalidDataException">The sender has seen lost events.</exception>
     public static void RequireNoLoss(JournalRequest request, Gaps end)
     {

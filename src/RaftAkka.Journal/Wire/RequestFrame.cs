@@ -93,6 +93,9 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     /// </summary>
     public const byte FeatureLevelMax = 6;
 
+    /// <summary>The level of release 0.8.0, the oldest supported peer.</summary>
+    public const byte FeatureLevelMin = 6;
+
     public const byte LevelOfHeaders = 6;
 
     private const byte LevelOfCommandIds = 4;
@@ -155,7 +158,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             throw new InvalidDataException(
                 "this cluster stores a journal of Akka.Persistence, and the request is not for a journal");
 
-        // Later clients recognize an old server by these words: see OldServers.
+        // Later clients recognize an old server by these words.
         if (version is < Version or > Version + FeatureLevelMax)
             throw new InvalidDataException(
                 $"the request has format {version}, and this server knows {Version + FeatureLevelMax}: "

@@ -35,8 +35,7 @@ public sealed record KeyValueSettings
     /// The automatic limit also counts 112 bytes for a key, 512 for a lease, and for a key with a lease 80
     /// and the key again. Leases and their keys may exceed it by a sixteenth. The history gets the free room,
     /// at least 16 MiB. The leader logs the limit once a quarter is used, and again when heaps or members
-    /// change. It waits for members that run a release before 0.2.0, unless they have been down since it and
-    /// its predecessors started: upgrade those before they return.
+    /// change.
     /// </remarks>
     public long StoreBytesMax { get; init; } = long.MaxValue;
 

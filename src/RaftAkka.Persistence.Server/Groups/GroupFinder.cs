@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Output;
 
@@ -27,12 +28,11 @@ internal sealed class GroupFinder : IAsyncDisposable
     public static readonly GroupName Leases = new(JournalDirectory.StoreFolder);
 
     private readonly ClientTarget _target;
-    private readonly ToolConsole _console;
     private readonly Stack<RaftCommands> _clients = new();
 
     public GroupFinder(ClientTarget target, ToolConsole console)
     {
-        (_target, _console) = (target, console);
+        _target = target;
         First = RaftCommands.Connect(target, console.Warn);
         _clients.Push(First);
     }
@@ -57,9 +57,12 @@ internal sealed class GroupFinder : IAsyncDisposable
         if (journal.Groups.Contains(Leases))
             return new([journal.Client, (await BesideAsync(journal, Leases, ask)).Client]);
         if (journal.Groups.Count > 0) return new([journal.Client]);
+        if (journal.Silence is not null) return await FindByLeasesAsync(journal, ask);
 
-        return journal.Silence is null ? await FindInOldServersAsync(journal, ask)
-            : await FindByLeasesAsync(journal, ask);
+        // A command that covers only the journal could leave a group out, for example of a backup.
+        throw ToolException.Failed(
+            "The servers do not name their groups, so they run a release before 0.8.0. "
+            + OldReleases.Advice);
     }
 
     /// <summary>
@@ -98,19 +101,6 @@ internal sealed class GroupFinder : IAsyncDisposable
     {
         var none = new ClusterId($"{Guid.NewGuid():N}");
         return ClientFile.Load(_target with { FallbackCluster = none }).Settings.Cluster != none;
-    }
-
-    private async Task<FoundGroups> FindInOldServersAsync(Answer journal, Question ask)
-    {
-        var timeout = _target.Timeout ?? RaftCommands.DefaultStatusTimeout;
-        var leases = await BesideAsync(journal, Leases, ask with { Timeout = timeout });
-        if (leases.Silence is null) return new([journal.Client, leases.Client]);
-
-        _console.Warn([
-            $"Servers before 0.5.0 do not name their groups, and no group {Leases} has answered, so this "
-            + $"command covers only the journal. If they have that group, repeat it with --group {Leases}.",
-        ]);
-        return new([journal.Client]) { MayLackGroup = true };
     }
 
     // The journal may have another name than the default, or its server at the seed may have failed.

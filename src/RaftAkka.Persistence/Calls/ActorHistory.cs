@@ -258,7 +258,7 @@ internal sealed class ActorHistory(string id)
 
     /// <summary>Reads the status of the actor's id. The actor must have an <see cref="Offset"/>.</summary>
     public Task<IdStatus> ReadStatusAsync(byte[] commandIds, CancellationToken token) =>
-        _journal!.Statuses.ReadAsync(_name, commandIds, token);
+        _journal!.QueryAsync(new ReadIdStatus(_name, commandIds), token);
 
     /// <summary>Moves the <see cref="Offset"/> behind an erase or a loss, as the next write would.</summary>
     /// <returns>False if the actor knows of events that are lost.</returns>

@@ -1,5 +1,4 @@
 using System.Text;
-using RaftAkka.Client;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
@@ -60,18 +59,7 @@ internal sealed class DroppedMessages(JournalClient client, byte[] id)
 
     private async Task<bool> IsAggregateAsync(CancellationToken token)
     {
-        try
-        {
-            var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
-            return status.Revision > 0;
-        }
-        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
-        {
-            return false;   // A journal has no aggregate while a server of 0.6.0 is a member.
-        }
-        catch (NotPermittedException)
-        {
-            return false;   // Such a server cannot see that the query stays within the keys of a role.
-        }
+        var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
+        return status.Revision > 0;
     }
 }

@@ -35,8 +35,6 @@ internal sealed class JournalClient(
 
     public DeleteGuard Deletes { get; } = new();
 
-    public IdStatusReader Statuses => field ??= new IdStatusReader(this);
-
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
     public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token)
@@ -60,41 +58,11 @@ internal sealed class JournalClient(
     public Task<TAnswer> PollAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
         AskAsync(query, bytes => raft.LongPollAsync(bytes, ReadConsistency.Linearizable, token), token);
 
-    /// <summary>
-    /// Asks for state that older servers lack. No journal has any while such a server is a member.
-    /// </summary>
-    /// <param name="query">The query.</param>
-    /// <param name="nothing">The answer in place of an older server's failure.</param>
-    /// <param name="token">Ends the wait.</param>
-    public async Task<TAnswer> QueryNewAsync<TAnswer>(
-        JournalQuery<TAnswer> query, TAnswer nothing, CancellationToken token)
-    {
-        try
-        {
-            return await QueryAsync(query, token).ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
-        {
-            return nothing;
-        }
-    }
-
-    /// <summary>Reads the gaps. Servers of 0.2.0 have none, and do not tell their end.</summary>
+    /// <summary>Reads the gaps.</summary>
     /// <param name="token">Ends the wait.</param>
     /// <param name="id">An id that the client may read, if its role is limited to some.</param>
-    public async Task<Gaps> GapsAsync(CancellationToken token, byte[]? id = null)
-    {
-        var none = new Gaps(0, 0, []);
-        try
-        {
-            return await QueryNewAsync(new ReadGaps(id), none, token).ConfigureAwait(false);
-        }
-        catch (NotPermittedException) when (id is not null)
-        {
-            // A server of 0.2.0 cannot see that this query stays within the ids of the client's role.
-            return none;
-        }
-    }
+    public Task<Gaps> GapsAsync(CancellationToken token, byte[]? id = null) =>
+        QueryAsync(new ReadGaps(id), token);
 
     /// <summary>Reads a page, on behalf of the calling actor if the page is of its id.</summary>
     public async Task<Page> ReadAsync(
@@ -108,27 +76,36 @@ internal sealed class JournalClient(
     }
 
     /// <summary>
-    /// Lets the servers apply the rules of level 2. That ends the way back to 0.3.0, so only a command whose
-    /// effect the rules mend calls it first.
+    /// Lets the servers apply the rules of level 2. A journal keeps the earlier rules until then, so that its
+    /// old entries replay to the same state.
     /// </summary>
-    /// <returns>False if a member is older, or may be. Commands then follow the old rules.</returns>
-    public async Task<bool> AdoptRulesAsync(CancellationToken token)
+    public async Task AdoptRulesAsync(CancellationToken token)
     {
         try
         {
             await SendAsync(new AdoptRules(), actor: null, token).ConfigureAwait(false);
             _hasStrictRules = true;
-            return true;
-        }
-        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent)
-        {
-            return false;
         }
         catch (OutcomeUnknownException e)
         {
             throw new CommandNotAppliedException(
                 "The command was not sent, because the servers did not confirm the step before it. "
                 + "Try again.", e);
+        }
+    }
+
+    /// <summary>As <see cref="AdoptRulesAsync"/>, for a command that the earlier rules apply, too.</summary>
+    /// <returns>False after a refusal, as by a leader of 0.8.0 that has never heard a member.</returns>
+    public async Task<bool> TryAdoptRulesAsync(CancellationToken token)
+    {
+        try
+        {
+            await AdoptRulesAsync(token).ConfigureAwait(false);
+            return true;
+        }
+        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent)
+        {
+            return false;
         }
     }
 
@@ -154,6 +131,14 @@ internal sealed class JournalClient(
             : new InvalidOperationException(message, cause);
     }
 
+    // Release 0.8.0 knows every request. A server refuses an unknown one with these words, and with no code.
+    private static bool IsOfOldServer(RaftClientException failure) =>
+        failure.Message.Contains("the request has format ", StringComparison.Ordinal)
+        || failure.Message.Contains("the request has the unknown kind ", StringComparison.Ordinal);
+
+    private static string ExplainOldServer(RaftClientException failure) =>
+        $"{failure.Message.TrimEnd('.')}. That server runs a release before 0.8.0. {OldReleases.Advice}";
+
     /// <summary>Sends a command as it is, without what its actor knows.</summary>
     /// <remarks>
     /// The <see cref="EventWriter"/> takes these steps itself, which saves each write a suspended method.
@@ -172,7 +157,7 @@ internal sealed class JournalClient(
     {
         if (command is DeleteEvents) await Deletes.WaitAsync(token).ConfigureAwait(false);
         if (!_hasStrictRules && NeedsStrictRules(command, actor))
-            await AdoptRulesAsync(token).ConfigureAwait(false);
+            await TryAdoptRulesAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>Submits a prepared command. Always pass the ended task to <see cref="ReplyTo"/>.</summary>
@@ -204,12 +189,9 @@ internal sealed class JournalClient(
                 + "journal then keeps the events. An erase of the id needs none.";
             throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
         }
-        catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent
-            && command is WriteEvents { CommandId: not null } or ImportEvents { CommandIds: not null })
+        catch (CommandNotAppliedException e) when (IsOfOldServer(e))
         {
-            var message = $"{e.Message} The events have a command id, which a journal only stores once all "
-                + "its servers run a release after 0.5.0.";
-            throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
+            throw new CommandNotAppliedException(ExplainOldServer(e), e) { Kind = e.Kind };
         }
         finally
         {
@@ -252,6 +234,10 @@ internal sealed class JournalClient(
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {
             throw Explain(e, cause);
+        }
+        catch (QueryFailedException e) when (IsOfOldServer(e))
+        {
+            throw new QueryFailedException(ExplainOldServer(e), e) { IsFinal = e.IsFinal, Kind = e.Kind };
         }
         catch (QueryFailedException e) when (e.IsFinal && query is IPositionedQuery positioned)
         {

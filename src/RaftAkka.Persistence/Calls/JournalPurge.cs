@@ -75,26 +75,14 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         { LacksAnswer = lacksAnswer };
     }
 
-    /// <summary>Removes from the state what erases have left.</summary>
-    /// <exception cref="PurgeFailedException">The servers cannot remove all of it.</exception>
+    /// <summary>Removes from the state what erases have left, also those by the earlier rules.</summary>
     public static async Task PrepareAsync(JournalClient journal, CancellationToken token)
     {
-        var hasStrictRules = await journal.AdoptRulesAsync(token).ConfigureAwait(false);
+        await journal.AdoptRulesAsync(token).ConfigureAwait(false);
         await journal.FinishErasesAsync([], token).ConfigureAwait(false);
-        if (hasStrictRules)
-        {
-            // The removal of a view may have been interrupted.
-            await journal.ReleaseEventsAsync(token).ConfigureAwait(false);
-            return;
-        }
 
-        var names = await journal.FindFailuresOfDeletedEventsAsync(token).ConfigureAwait(false);
-        if (names.Count == 0) return;
-
-        throw new PurgeFailedException(
-            "Nothing was purged. These projections keep the error of a deleted event, which may quote it: "
-            + $"{string.Join(", ", names)}. Only servers of 0.4.0 remove that, and a member is older or does "
-            + "not answer. Upgrade and start all servers, or run those projections. Then purge again.");
+        // The removal of a view may have been interrupted.
+        await journal.ReleaseEventsAsync(token).ConfigureAwait(false);
     }
 
     private async Task<ServerStatus> FindLeaderAsync(CancellationToken token)

@@ -45,21 +45,8 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
     }
 
     /// <summary>Sends the last step of a new snapshot of the actor.</summary>
-    public async Task<JournalReply> SaveAsync(StoreSnapshot store, CancellationToken token)
-    {
-        try
-        {
-            return await actor.ExecuteAsync(new StoreSnapshotAhead(store, known: 0), token)
-                .ConfigureAwait(false);
-        }
-        catch (RaftClientException e) when (store.SequenceNr <= number
-            && e is NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent })
-        {
-            // Servers of 0.3.0 lack that command, and a snapshot with the same number does not need it.
-            return await BeforeWriteAsync(FindConflictAsync(token)).ConfigureAwait(false)
-                ?? await actor.ExecuteAsync(store, token).ConfigureAwait(false);
-        }
-    }
+    public Task<JournalReply> SaveAsync(StoreSnapshot store, CancellationToken token) =>
+        actor.ExecuteAsync(new StoreSnapshotAhead(store, known: 0), token);
 
     // Callers would take the failure of a read for an unknown outcome of the write.
     private static async Task<TAnswer> BeforeWriteAsync<TAnswer>(Task<TAnswer> read)

@@ -19,7 +19,7 @@ internal static class ReminderCalls
         var query = new ListReminders(prefix, count) { IsOfImport = isImport };
         while (query.CountMax > 0)
         {
-            var page = await client.QueryNewAsync(query, [], token).ConfigureAwait(false);
+            var page = await client.QueryAsync(query, token).ConfigureAwait(false);
             if (page.Count == 0) break;
 
             foreach (var reminder in page) yield return reminder;
@@ -32,7 +32,7 @@ internal static class ReminderCalls
     /// their payloads. Each page comes from one view of the state. So a handler that replaces a message
     /// to the id with one from it cannot hide both from a list that fits one page.
     /// </summary>
-    /// <exception cref="MessagesUnlistedException">The server is too old, or the role is limited.</exception>
+    /// <exception cref="MessagesUnlistedException">The role is limited.</exception>
     public static async IAsyncEnumerable<StoredReminder> ListMessagesAsync(
         this JournalClient client, byte[] id, string? recipient, long count,
         [EnumeratorCancellation] CancellationToken token)
@@ -51,35 +51,12 @@ internal static class ReminderCalls
         }
     }
 
-    /// <returns>The answer to <see cref="FindOldestReminder"/>; null from a server of 0.3.0.</returns>
-    public static async Task<List<StoredReminder>?> FindOldestReminderAsync(
-        this JournalClient client, byte[] prefix, long before, CancellationToken token)
-    {
-        try
-        {
-            return await client.QueryAsync(new FindOldestReminder(prefix, before), token)
-                .ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
-        {
-            return null;
-        }
-        catch (NotPermittedException) when (prefix is not [])
-        {
-            return null;   // Such a server cannot see that the query stays within the keys of the role.
-        }
-    }
-
     private static async Task<MessagePage> ReadMessagePageAsync(
         JournalClient client, ListMessages query, CancellationToken token)
     {
         try
         {
             return await client.QueryAsync(query, token).ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
-        {
-            throw new MessagesUnlistedException("a server of the journal runs RaftAkka 0.7.0 or older", e);
         }
         catch (NotPermittedException e)
         {

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Views;
 using RaftAkka.Settings;
 
@@ -26,7 +25,7 @@ internal static class ViewCalls
         var listing = new ViewListing([], [], new ViewMarks(0, 0, 0));
         for (var query = new ListViews(default); ;)
         {
-            var page = await client.QueryNewAsync(query, new PairPage(default), token).ConfigureAwait(false);
+            var page = await client.QueryAsync(query, token).ConfigureAwait(false);
             var pairs = page.ReadPairs();
             if (pairs.Count == 0) return listing;
 
@@ -55,7 +54,7 @@ internal static class ViewCalls
         }
     }
 
-    /// <summary>Deletes the kept events that no view reads any more. All servers need 0.4.0.</summary>
+    /// <summary>Deletes the kept events that no view reads any more.</summary>
     public static async Task ReleaseEventsAsync(this JournalClient client, CancellationToken token)
     {
         var step = new ReleaseEvents(After: 0);

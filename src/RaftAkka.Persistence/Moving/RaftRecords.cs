@@ -216,22 +216,21 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     private IEnumerable<(long Offset, string Text)> CommandIds()
     {
-        var none = new Page(Reached: 0, Head: 0, LastOffset: 0, DeletedTo: 0, Items: default);
         for (var page = After(0); !page.Items.IsEmpty; page = After(page.Reached))
             foreach (var (offset, id) in page.ReadItems())
                 yield return (offset, Encoding.UTF8.GetString(id.Span));
 
-        Page After(long offset) => Wait(client.QueryNewAsync(new ExportCommandIds(offset), none, default));
+        Page After(long offset) => Wait(client.QueryAsync(new ExportCommandIds(offset), default));
     }
 
     private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>
-        Wait(client.QueryNewAsync(new ExportProjections(key), new PairPage(default), default)).ReadPairs();
+        Wait(client.QueryAsync(new ExportProjections(key), default)).ReadPairs();
 
     private KeyPage KeysFrom(ExportKeys query) =>
-        Wait(client.QueryNewAsync(query, new KeyPage(query, Groups: default), default));
+        Wait(client.QueryAsync(query, default));
 
     private List<(byte[] Key, byte[] Value)> ViewsAfter(byte[] key) =>
-        Wait(client.QueryNewAsync(new ExportViews(key), new PairPage(default), default)).ReadPairs();
+        Wait(client.QueryAsync(new ExportViews(key), default)).ReadPairs();
 
     private Task<Page> ReadAsync(bool isImport, Source source, string id, long after, long to)
     {

@@ -43,7 +43,6 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
     private static readonly TimeSpan RefusalMemory = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<string, long> _forbiddenAt = [];
-    private long? _unknownAt;
 
     /// <summary>The queues that a role which is limited to some names may search.</summary>
     public Func<string[]> OwnQueues { get; init; } = () => [];
@@ -62,7 +61,7 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
         var query = new ListOverdue(
             (now - LatenessMax).UtcTicks, AttemptsMin, (long)Int128.Min(end, StoredReminder.TicksMax));
         var refused = new List<string>();
-        var overdue = await TryAsync(Reminders, refused, () => ListOverdueAsync(query, token))
+        var overdue = await TryAsync(Reminders, refused, () => journal.QueryAsync(query, token))
             .ConfigureAwait(false);
         overdue ??= await TryAsync("own", refused: [], () => FindOldestAsync(OwnQueues(), query, token))
             .ConfigureAwait(false);
@@ -77,7 +76,7 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
         };
     }
 
-    private bool IsRecent(long? time) => time is { } then && clock.GetElapsedTime(then) < RefusalMemory;
+    private bool IsRecent(long time) => clock.GetElapsedTime(time) < RefusalMemory;
 
     private async Task<T?> TryAsync<T>(string what, List<string> refused, Func<Task<T>> read) where T : class
     {
@@ -95,30 +94,13 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
         return null;
     }
 
-    private async Task<OverdueList> ListOverdueAsync(ListOverdue query, CancellationToken token)
-    {
-        try
-        {
-            if (!IsRecent(_unknownAt)) return await journal.QueryAsync(query, token).ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
-        {
-            _unknownAt = clock.GetTimestamp();
-        }
-
-        // Servers up to 0.7.0 only find the oldest one.
-        return await FindOldestAsync([""], query, token).ConfigureAwait(false);
-    }
-
     private async Task<OverdueList> FindOldestAsync(
         string[] prefixes, ListOverdue query, CancellationToken token)
     {
         var found = await Task.WhenAll(prefixes.Select(prefix =>
-            journal.FindOldestReminderAsync(Encoding.UTF8.GetBytes(prefix), query.Before, token)))
+            journal.QueryAsync(new FindOldestReminder(Encoding.UTF8.GetBytes(prefix), query.Before), token)))
             .ConfigureAwait(false);
-        var overdue = found.SelectMany(oldest => oldest ?? []).Where(query.Includes);
-        return new OverdueList(
-            [.. overdue.Select(one => new OverdueQueue(1, [one]))],
-            IsComplete: (prefixes, found) is ([""], [[]]));
+        var overdue = found.SelectMany(oldest => oldest).Where(query.Includes);
+        return new OverdueList([.. overdue.Select(one => new OverdueQueue(1, [one]))], IsComplete: false);
     }
 }

@@ -232,7 +232,7 @@ public class ProjectionClient
     /// <returns>Null if the journal has no such projection.</returns>
     internal Task<ProjectionProgress?> ReadAsync(
         byte[] name, CancellationToken token, int worker = Slices.Count) =>
-        AskAsync(new ReadProgress(name, worker), token);
+        Journal.QueryAsync(new ReadProgress(name, worker), token);
 
     /// <summary>Ends once this process has tried to register a projection that it has started.</summary>
     internal virtual Task RegisteredAsync(string name) => Task.CompletedTask;
@@ -242,19 +242,6 @@ public class ProjectionClient
 
     private static KeyNotFoundException Unknown(string name) =>
         new($"The journal has no projection '{name}'. A projection appears when a node first starts it.");
-
-    private async Task<TAnswer> AskAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token)
-    {
-        try
-        {
-            return await Journal.QueryAsync(query, token).ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
-        {
-            const string Reason = "A server of the journal runs 0.2.0, which has no projections. Upgrade it.";
-            throw new QueryFailedException(Reason, e) { IsFinal = true };
-        }
-    }
 
     private async Task<byte[]> KeyAsync(string name, CancellationToken token)
     {
@@ -297,7 +284,7 @@ public class ProjectionClient
     {
         while (true)
         {
-            var page = await AskAsync(query, token).ConfigureAwait(false);
+            var page = await Journal.QueryAsync(query, token).ConfigureAwait(false);
             var pairs = page.ReadPairs();
             foreach (var pair in pairs) yield return pair;
             if (page.Bytes.Length < PairPage.FullBytes) break;

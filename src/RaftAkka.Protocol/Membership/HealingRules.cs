@@ -4,9 +4,7 @@ namespace RaftAkka.Protocol.Membership;
 /// <param name="Silence">The time since its last answer.</param>
 /// <param name="Answers">Whether that time is normal.</param>
 /// <param name="IsSound">Whether it answers, and has a usable log and state.</param>
-/// <param name="Release">Its release level.</param>
-internal readonly record struct MemberHealth(
-    TimeSpan Silence, bool Answers, bool IsSound, ReleaseLevel Release);
+internal readonly record struct MemberHealth(TimeSpan Silence, bool Answers, bool IsSound);
 
 /// <summary>The conditions under which a leader changes the members without an operator.</summary>
 internal enum HealingGuard
@@ -14,7 +12,6 @@ internal enum HealingGuard
     SeatIsSilent,
     HealthyMajority,
     OneAtATime,
-    AllCanTakePart,
     IdsAreLeft,
 }
 
@@ -48,10 +45,6 @@ internal static class HealingRules
         if (others.FirstOrDefault(one => one.Role == MemberRole.Learner && (seat is null || IsRepaired(one))
                 && health(one.Id).Silence < LearnerIsGoneAfter) is { } learner)
             yield return (HealingGuard.OneAtATime, $"{learner.Id} has to catch up first");
-
-        if (others.FirstOrDefault(one => health(one.Id).Release < ReleaseLevel.V030) is { } old)
-            yield return (
-                HealingGuard.AllCanTakePart, $"{old.Id} is not known to run 0.3.0 or later; upgrade it");
 
         // A disk that damages every new log must not use up the operator's removals.
         if (seat is not null && members.Removed.Length >= Configuration.RemovedMax / 2)

@@ -17,6 +17,6 @@ public sealed record MemberAddress(ServerId Server, string Address)
     /// </summary>
     public int Priority { get; init; }
 
-    /// <summary>The server's role. Servers of older releases do not send it, and have only voters.</summary>
+    /// <summary>The server's role.</summary>
     public MemberRole Role { get; init; } = MemberRole.Voter;
 }

@@ -3,7 +3,7 @@ namespace RaftAkka.Protocol.Membership;
 /// <summary>What a server can do for its cluster now. The numbers are part of the wire format.</summary>
 internal enum Fitness : byte
 {
-    /// <summary>It stores entries, votes, and can lead. Earlier releases always claim this.</summary>
+    /// <summary>It stores entries, votes, and can lead.</summary>
     Full = 0,
 
     /// <summary>It stores entries, but its log is doubtful or behind, or its machine fails.</summary>

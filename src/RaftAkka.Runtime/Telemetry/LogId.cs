@@ -26,6 +26,7 @@ internal enum LogId
     FollowerLags = 210, // A follower answers, but is stuck, or has been catching up for 5 s.
     FollowerCaughtUp = 211, // That follower has caught up.
     VoterSilent = 212, // A voter has been silent for 10 s. The line has the command that removes it.
+    PeerTooOld = 213, // A peer runs a release before 0.8.0. The line has the way out.
 
     AwaitingBootstrap = 300, // A new cluster waits for servers.
     BootstrapRefused = 301, // Another server has different members, or a different backup.

@@ -18,7 +18,4 @@ internal sealed record MachineKind(Func<World, ServerId, IStateMachine> Create, 
 
     /// <summary>Returns the memory that a server has for a store, at each start; null for no limit.</summary>
     public Func<World, ServerId, long>? Capacity { get; init; }
-
-    /// <summary>Returns the release level that a server reports, at each start; null for the current.</summary>
-    public Func<ServerId, ReleaseLevel>? Release { get; init; }
 }

@@ -322,7 +322,7 @@ internal sealed class SimulatedServer
             Incarnation = _dice.Below(int.MaxValue) * ((1L << 20) + 1),
             Random = new Random(_dice.Below(int.MaxValue)),
             Capacity = _world.Machine.Capacity?.Invoke(_world, settings.Server) ?? 0,
-            Rules = _world.Rules with { Release = _world.Machine.Release?.Invoke(settings.Server) ?? ReleaseLevel.Current },
+            Rules = _world.Rules,
         };
     }
 

@@ -108,6 +108,8 @@ internal sealed record ClusterReport(
         && Servers.Where(server => server.IsVoter)
             .All(voter => voter.State is { } state ? holds(state) : voter.IsRefused && Quorum);
 
+    private static string[] IsOld => [$"It runs a release before 0.8.0. {OldReleases.Advice}"];
+
     private static ServerState State(ServerStatus status) => new(
         Role(status.Role), status.View.Term.Value, status.View.Leader?.Value,
         status.LastIndex.Value, status.CommitIndex.Value, status.AppliedIndex.Value,
@@ -124,7 +126,7 @@ internal sealed record ClusterReport(
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         IsSuspended = status.IsSuspended,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
-        Problems = [.. status.Problems.Select(MessageText.Line)],
+        Problems = [.. status.Problems.Select(MessageText.Line), .. status.IsOfOldRelease ? IsOld : []],
     };
 
     private static string? Disk(DiskState disk) => disk switch
@@ -189,7 +191,6 @@ internal sealed record ServerState(
     /// <inheritdoc cref="ServerStatus.IsContradicted"/>
     public bool IsContradicted { get; init; }
 
-    /// <summary>False also for a release before 0.5.0, which does not say.</summary>
     public bool HasBackupTarget { get; init; }
 
     /// <inheritdoc cref="ServerStatus.LastRestorable"/>

@@ -18,7 +18,7 @@ internal sealed class StoreReport(KeyValueStatus status, (long Used, long? Limit
 
     public void Write(TextWriter output)
     {
-        var limit = Limit is { } bytes ? Size(bytes) : "none until all servers run a release that has one";
+        var limit = Limit is { } bytes ? Size(bytes) : "none yet";
         output.WriteLine($"revision           {status.Revision}");
         output.WriteLine($"keys               {status.Keys}");
         output.WriteLine($"size               {Size(Used)} (keys and values: {Size(status.Bytes)})");

@@ -29,9 +29,6 @@ internal sealed class FullBackupRequest(
         FullBackupCall call, RaftClientSettings settings, IServers servers, string[] known) =>
         Akka.Actor.Props.Create(() => new FullBackupRequest(call, settings, servers, known));
 
-    protected override string? LackOf(ServerStatus leader) =>
-        leader.TakesBackupOrders ? null : "a release before 0.5.0, which takes no full backup on request";
-
     // The call's timeout suits a large upload, so a cluster that is down must end it earlier.
     protected override void Begin()
     {

@@ -61,8 +61,8 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
                 Report($"{status.Server} is reading its log");
                 RetryAfter(RetryInterval, AskNextSeed);
                 break;
-            case ServerStatus { Release: < ReleaseLevel.V030 } old:
-                Report($"{old.Server} runs a release without init, and knows no leader");
+            case ServerStatus { IsOfOldRelease: true } old:
+                Report($"{old.Server} knows no leader, and runs a release before 0.8.0");
                 break;
             case ServerStatus:
                 _unanswered++;

@@ -7,7 +7,7 @@ namespace RaftAkka.Client;
 
 /// <summary>
 /// Repeats a request to whichever server leads, until its call has ended. The status of the servers shows the
-/// leader, and whether its release knows the request.
+/// leader.
 /// </summary>
 internal abstract class LeaderRequest<TResult>(
     AdminCall<TResult> call, RaftClientSettings settings, IServers servers, string[] known)
@@ -23,9 +23,6 @@ internal abstract class LeaderRequest<TResult>(
     protected bool WasSent { get; private set; }
 
     protected abstract object Request { get; }
-
-    /// <summary>What a leader's release lacks, after the word "runs"; null if it knows the request.</summary>
-    protected abstract string? LackOf(ServerStatus leader);
 
     /// <summary>Handles the answers that only this request has.</summary>
     protected abstract void OnResult(object message);
@@ -56,10 +53,9 @@ internal abstract class LeaderRequest<TResult>(
         _hints.LearnFrom(status.View);
         if (status.Role != ServerRole.Leader) return;
 
-        if (LackOf(status) is { } lack)
+        if (status.IsOfOldRelease)
         {
-            call.Refuse($"The leader {status.Server} runs {lack}. Upgrade it, or transfer leadership to an "
-                + "upgraded server.");
+            call.Refuse($"The leader {status.Server} runs a release before 0.8.0. {OldReleases.Advice}");
         }
         else if (status.View.Members.FirstOrDefault(member => member.Server == status.Server) is { } leader)
         {

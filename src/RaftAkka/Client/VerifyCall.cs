@@ -31,9 +31,6 @@ internal sealed class VerifyRequest(
         VerifyCall call, RaftClientSettings settings, IServers servers, string[] known) =>
         Akka.Actor.Props.Create(() => new VerifyRequest(call, settings, servers, known));
 
-    protected override string? LackOf(ServerStatus leader) =>
-        leader.Release < ReleaseLevel.V020 ? "a release that does not compare replicas" : null;
-
     protected override void OnStopped() => GiveUp("The client was stopped before the leader answered.");
 
     protected override void OnResult(object message)

@@ -121,14 +121,13 @@ public sealed class OverdueReminderTests : IAsyncLifetime, IDisposable
         });
     }
 
-    [Theory, InlineData(false, false, 0), InlineData(true, false, 1), InlineData(false, true, 1)]
-    [InlineData(true, true, 2)]
-    public async Task Any_node_finds_it_and_repeats_no_refused_query(bool isOld, bool isLimited, int refusals)
+    [Theory, InlineData(false, 0), InlineData(true, 1)]
+    public async Task Any_node_finds_it_and_repeats_no_refused_query(bool isLimited, int refusals)
     {
         await Reminders.ScheduleAsync(Ignoring, "a", 1, Kit.Now + Minute);
         await Reminders.ScheduleAsync(Ignoring, "b", 1, Kit.Now - Minute);
         await Kit.AdvanceAsync(TimeSpan.Zero);
-        var servers = new Refusing(RaftPersistence.Get(System).GetClient(), isOld, isLimited);
+        var servers = new Refusing(RaftPersistence.Get(System).GetClient(), isLimited);
         var overdue = new OverdueReminders(new(servers), TimeProvider.System, () => [Ignoring.Name]);
 
         Assert.Equal("b", (await overdue.FindOldestAsync(Kit.Now, Minute, default))?.Key);
@@ -149,8 +148,8 @@ public sealed class OverdueReminderTests : IAsyncLifetime, IDisposable
         Assert.Equal(HealthStatus.Degraded, check.Status);
     }
 
-    /// <summary>Refuses as servers of 0.3.0 do, or as servers do for a role with <c>keys</c>.</summary>
-    private sealed class Refusing(IRaftClient servers, bool isOld, bool isLimited) : IRaftClient
+    /// <summary>Refuses as servers do for a role with <c>keys</c>.</summary>
+    private sealed class Refusing(IRaftClient servers, bool isLimited) : IRaftClient
     {
         public int Refusals { get; private set; }
 
@@ -158,15 +157,11 @@ public sealed class OverdueReminderTests : IAsyncLifetime, IDisposable
             ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
             CancellationToken cancellationToken = default)
         {
-            var isUnknown = isOld && RequestFrame.FeatureLevelOf(query.Span) > 1;
-            var isDenied = isLimited && (isUnknown || !new JournalPolicy().IsWithin(query.Span, "ign"u8));
-            if (!isUnknown && !isDenied)
+            if (!isLimited || new JournalPolicy().IsWithin(query.Span, "ign"u8))
                 return servers.QueryAsync(query, consistency, timeout, cancellationToken);
 
             Refusals++;
-            throw isDenied
-                ? new NotPermittedException("The role does not cover it.")
-                : new QueryFailedException("the request has format 3, and this server knows 2");
+            throw new NotPermittedException("The role does not cover it.");
         }
 
         public Task<ReadOnlyMemory<byte>> ExecuteAsync(

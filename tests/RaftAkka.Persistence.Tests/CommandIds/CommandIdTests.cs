@@ -1,4 +1,3 @@
-using RaftAkka.Client;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
@@ -110,22 +109,6 @@ public sealed class CommandIdTests : IDisposable
         Assert.Empty(_journal.BrokenInvariants());
         await _journal.Client.EraseAsync(Name("a"), default);
         Assert.DoesNotContain(_journal.KindsOfKeys(), kind => kind is 'K' or 'L');
-    }
-
-    [Fact]
-    public async Task An_older_member_refuses_the_id_and_all_else_leaves_the_level_alone()
-    {
-        _journal.LevelOfMembers = 3;
-        var writer = await RecoverAsync();
-        await writer.PersistAsync("plain");
-        await writer.ConfirmAsync("c");
-
-        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(() => writer.RunAsync("c"));
-
-        Assert.Contains("a release after 0.5.0", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(0, ((IJournalEnd)_journal.Machine).FeatureLevelOfState);
-        _journal.LevelOfQueries = 2;
-        Assert.Equal([(1, null)], EventsOf(_journal));
     }
 
     [Fact]

@@ -7,19 +7,14 @@ using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.CommandIds;
 
-/// <summary>An actor learns whether it is up to date, also from servers of 0.4.0 and 0.5.0.</summary>
+/// <summary>An actor learns whether it is up to date.</summary>
 public sealed class ConfirmationTests : IDisposable
 {
-    private const byte Released = 2;
-
     private readonly RecoverableJournal _journal = new();
 
-    public static TheoryData<byte> Levels => [Released, byte.MaxValue];
-
-    [Theory, MemberData(nameof(Levels))]
-    public async Task An_actor_is_current_after_all_that_it_does_itself_until_another_writes(byte level)
+    [Fact]
+    public async Task An_actor_is_current_after_all_that_it_does_itself_until_another_writes()
     {
-        _journal.Server.LevelOfQueries = level;
         var actor = await RecoverAsync();
         Assert.True(await actor.IsCurrentAsync());
 
@@ -33,10 +28,9 @@ public sealed class ConfirmationTests : IDisposable
         Assert.False(await actor.IsCurrentAsync());
     }
 
-    [Theory, MemberData(nameof(Levels))]
-    public async Task An_erase_outdates_an_actor_with_events_although_their_numbers_return(byte level)
+    [Fact]
+    public async Task An_erase_outdates_an_actor_with_events_although_their_numbers_return()
     {
-        _journal.Server.LevelOfQueries = level;
         var (empty, actor) = (await RecoverAsync(), await WriteAsync());
 
         await _journal.Client.EraseAsync(Name("a"), default);
@@ -48,15 +42,14 @@ public sealed class ConfirmationTests : IDisposable
         Assert.True(await successor.IsCurrentAsync());
     }
 
-    [Theory, MemberData(nameof(Levels))]
-    public async Task A_restore_outdates_only_an_actor_whose_events_it_has_lost(byte level)
+    [Fact]
+    public async Task A_restore_outdates_only_an_actor_whose_events_it_has_lost()
     {
         var (spared, actor) = (await WriteAsync("spared"), await WriteAsync());
         var backup = _journal.Backup();
         await actor.PersistAsync("lost");
 
         Restore(backup);
-        _journal.Server.LevelOfQueries = level;
         Assert.False(await actor.IsCurrentAsync());
         Assert.True(await spared.IsCurrentAsync());
 
@@ -82,19 +75,6 @@ public sealed class ConfirmationTests : IDisposable
 
         Assert.Equal(ids[7], Assert.Single(confirmation.StoredIds));
         Assert.Equal((queries + 1, commands), (_journal.Server.Queries, _journal.Backup().Length));
-    }
-
-    [Fact]
-    public async Task Old_servers_have_no_ids_and_their_upgrade_counts_at_once()
-    {
-        _journal.Server.LevelOfQueries = Released;
-        var actor = await WriteAsync();
-        Assert.Empty((await actor.ConfirmAsync("c")).StoredIds);
-
-        _journal.Server.LevelOfQueries = byte.MaxValue;
-        await actor.RunAsync("c");
-
-        Assert.Single((await actor.ConfirmAsync("c")).StoredIds);
     }
 
     [Fact]

@@ -125,34 +125,6 @@ public sealed class ErasedSnapshotTests : IDisposable
         await Assert.ThrowsAsync<CommandNotAppliedException>(() => actor.PersistAsync("second"));
     }
 
-    // A server denies a limited role the commands that it does not know.
-    [Fact]
-    public async Task Older_servers_take_the_same_snapshot_again_from_a_limited_role()
-    {
-        using var old = new DirectJournal();
-        var actor = await RecoverFromSnapshotAheadAsync(old.Client);
-        old.NextFailure = new NotPermittedException("The role lacks that right.");
-
-        await actor.SaveSnapshotAsync();
-
-        Assert.Null(old.NextFailure);
-    }
-
-    // The first servers that know a snapshot ahead have level 2.
-    [Fact]
-    public async Task Older_servers_take_the_same_snapshot_again_unless_its_number_is_used()
-    {
-        using var old = new DirectJournal();
-        var actor = await RecoverFromSnapshotAheadAsync(old.Client);
-        old.LevelOfMembers = 1;
-
-        await actor.SaveSnapshotAsync();
-        await old.Client.EraseAsync("a"u8.ToArray(), default);
-        Assert.Null(await (await Writer.RecoverAsync(old.Client)).PersistAsync("first"));
-
-        await Assert.ThrowsAsync<WriterConflictException>(actor.SaveSnapshotAsync);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

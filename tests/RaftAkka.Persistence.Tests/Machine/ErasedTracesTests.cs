@@ -122,7 +122,7 @@ public sealed class ErasedTracesTests : IDisposable
     }
 
     [Fact]
-    public async Task Beside_an_older_server_an_erase_that_would_leave_a_total_is_refused()
+    public async Task An_erase_is_refused_while_the_servers_refuse_the_rules_that_remove_its_total()
     {
         _journal.LevelOfMembers = 1;
         Store(offset: 2, new AddToTotal(Name(Zoe), 5));
@@ -131,7 +131,6 @@ public sealed class ErasedTracesTests : IDisposable
         await Assert.ThrowsAsync<RaftAkka.Client.CommandNotAppliedException>(EraseAsync);
 
         Assert.Equal(before, _journal.Dump());
-        Assert.NotNull(await _journal.Client.EraseAsync(Name("other"), default));
     }
 
     [Fact]
@@ -219,14 +218,13 @@ public sealed class ErasedTracesTests : IDisposable
     }
 
     [Fact]
-    public async Task Beside_an_older_server_a_purge_fails_only_while_the_failure_of_an_erased_event_remains()
+    public async Task A_purge_fails_until_the_servers_adopt_the_rules_that_clear_an_old_erase()
     {
         Store(offset: 0, Failure);
+        _journal.Apply(new EraseId(Name(Zoe)));
         _journal.LevelOfMembers = 1;
-        await JournalPurge.PrepareAsync(_journal.Client, default);
-        await _journal.Client.EraseAsync(Name(Zoe), default);
 
-        await Assert.ThrowsAsync<PurgeFailedException>(
+        await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => JournalPurge.PrepareAsync(_journal.Client, default));
 
         _journal.LevelOfMembers = 2;

@@ -109,26 +109,6 @@ public sealed class JournalSurveyTests : IDisposable
     }
 
     [Fact]
-    public async Task An_older_server_tells_the_oldest_and_is_not_asked_for_the_list_again()
-    {
-        Schedule(
-            [Due("orders/1", "expiry", Start.AddHours(-1)), Due("orders/2", "expiry", Start.AddHours(-3))]);
-        _journal.BeforeQuery = () =>
-        {
-            _journal.BeforeQuery = null;
-            throw new QueryFailedException("the request has the unknown kind 110.0");
-        };
-
-        Assert.Equal("At least 1 reminder for 'orders' is overdue", await TitleAsync());
-        Assert.Equal("At least 1 reminder for 'orders' is overdue", await TitleAsync());
-        _clock.Advance(TimeSpan.FromMinutes(10));
-        Assert.Equal("2 messages or reminders for 'orders' are overdue", await TitleAsync());
-
-        async Task<string> TitleAsync() =>
-            Assert.Single(JournalFindings.Of(await _surveyor.ReadAsync(Start, default))).Title;
-    }
-
-    [Fact]
     public void A_limited_role_gets_no_list_because_it_names_the_ids_of_others() =>
         Assert.False(new JournalPolicy().IsWithin(new ListOverdue(1, 1, 1).Encode(), "ann"u8));
 

@@ -136,13 +136,13 @@ public sealed class ListMessagesTests : IDisposable
     [Theory]
     [InlineData("the request has the unknown kind 101.0")]
     [InlineData("the request has format 6, and this server knows 5: upgrade the servers")]
-    public async Task An_old_server_is_named_as_the_reason_for_a_missing_list(string words)
+    public async Task An_old_server_is_named_with_the_way_out(string words)
     {
         _journal.BeforeQuery = () => throw new QueryFailedException(words);
 
-        var failure = await Assert.ThrowsAsync<MessagesUnlistedException>(() => NamesAsync("ann", null));
+        var failure = await Assert.ThrowsAsync<QueryFailedException>(() => NamesAsync("ann", null));
 
-        Assert.Contains("0.7.0 or older", failure.Message);
+        Assert.Contains("before 0.8.0. Upgrade all servers to 0.8.0 first", failure.Message);
     }
 
     [Fact]

@@ -5,11 +5,10 @@ namespace RaftAkka.Protocol.Tests.Membership;
 /// <summary>Member c is silent. The others are sound unless a test says otherwise.</summary>
 public sealed class HealingRulesTests
 {
-    private static readonly MemberHealth Sound =
-        new(TimeSpan.Zero, Answers: true, IsSound: true, ReleaseLevel.Current);
+    private static readonly MemberHealth Sound = new(TimeSpan.Zero, Answers: true, IsSound: true);
 
     private static readonly MemberHealth Silent =
-        new(TimeSpan.FromSeconds(5), Answers: false, IsSound: false, ReleaseLevel.Current);
+        new(TimeSpan.FromSeconds(5), Answers: false, IsSound: false);
 
     private readonly Dictionary<string, MemberHealth> _health = new() { ["c"] = Silent };
 
@@ -56,19 +55,9 @@ public sealed class HealingRulesTests
     [Fact]
     public void A_member_does_not_hold_up_its_own_repair()
     {
-        _health["d.gen2"] = Silent with { Release = ReleaseLevel.Unknown };
+        _health["d.gen2"] = Silent;
 
         Assert.Empty(Guards("a b d.gen2+", seat: "d.gen2"));
-    }
-
-    [Fact]
-    public void All_other_members_must_run_a_release_that_knows_healing()
-    {
-        _health["b"] = Sound with { Release = ReleaseLevel.V020 };
-        Assert.Equal([HealingGuard.AllCanTakePart], Guards("a b c", seat: "c"));
-
-        _health["b"] = Sound with { Release = ReleaseLevel.V030 };
-        Assert.Empty(Guards("a b c", seat: "c"));
     }
 
     [Fact]

@@ -3,9 +3,8 @@ namespace RaftAkka.Protocol.Tests.Membership;
 /// <summary>Generations of an id, the founding id, and the guards that no story can reach.</summary>
 public sealed class HealingTests
 {
-    private static readonly MemberHealth Sound = new(TimeSpan.Zero, true, true, ReleaseLevel.Current);
-    private static readonly MemberHealth Silent =
-        new(TimeSpan.FromSeconds(5), false, false, ReleaseLevel.Current);
+    private static readonly MemberHealth Sound = new(TimeSpan.Zero, true, true);
+    private static readonly MemberHealth Silent = new(TimeSpan.FromSeconds(5), false, false);
 
     [Theory]
     [InlineData("n2", "n1 n3", "n2")]

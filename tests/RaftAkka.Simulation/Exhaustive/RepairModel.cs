@@ -11,11 +11,10 @@ internal abstract class RepairModel(Member[] founders, Bounds bounds)
 {
     public const string Stuck = "the servers that the leader hears cannot commit its repair";
 
-    private static readonly MemberHealth Sound =
-        new(TimeSpan.Zero, Answers: true, IsSound: true, ReleaseLevel.Current);
+    private static readonly MemberHealth Sound = new(TimeSpan.Zero, Answers: true, IsSound: true);
 
     private static readonly MemberHealth Silent =
-        new(TimeSpan.FromDays(1), Answers: false, IsSound: false, ReleaseLevel.Current);
+        new(TimeSpan.FromDays(1), Answers: false, IsSound: false);
 
     /// <summary>The leader starts a change, once for each view in which no guard forbids that.</summary>
     protected IEnumerable<Step> Replace(

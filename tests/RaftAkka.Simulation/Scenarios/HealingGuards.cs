@@ -27,7 +27,6 @@ public sealed class HealingGuards
         ["a late request does nothing"] = LateRequest,
         ["a repair needs a healthy majority"] = HealthyMajority,
         ["one server is repaired at a time"] = OneAtATime,
-        ["all members can take part"] = AllCanTakePart,
         ["old data stays until the replacement votes"] = OldDataStays,
         ["data moves only after the commit"] = CommitComesFirst,
         ["an empty server needs the setting"] = EmptyServer,
@@ -234,20 +233,6 @@ public sealed class HealingGuards
         cluster.AwaitsRepairOf(first);
         cluster.AwaitsRepairOf(second);
         cluster.Story.EndsWell();
-    }
-
-    private static void AllCanTakePart(bool isPlanted)
-    {
-        var cluster = new HealingStory(servers: 5, Without(HealingGuard.AllCanTakePart, isPlanted)).InUse();
-        var (server, old) = (cluster.Story.Followers[0], cluster.Story.Followers[1]);
-        cluster.Runs(old, ReleaseLevel.V020);
-        cluster.Story.RunFor(Story.Second);
-
-        cluster.Damages(server);
-
-        cluster.Waits(server, $"{old.Name} is not known to run 0.3.0");
-        cluster.Runs(old, ReleaseLevel.Current);
-        cluster.AwaitsRepairOf(server);
     }
 
     private static void OldDataStays(bool isPlanted)

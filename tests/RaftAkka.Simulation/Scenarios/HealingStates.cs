@@ -13,7 +13,6 @@ namespace RaftAkka.Simulation.Scenarios;
 /// </summary>
 public sealed class HealingStates
 {
-    private readonly HashSet<ServerId> _ofRelease020 = [];
     private Story _story = null!;
 
     private World World => _story.World;
@@ -174,22 +173,6 @@ public sealed class HealingStates
     }
 
     [Fact]
-    public void A_repair_waits_until_every_member_is_upgraded()
-    {
-        _ofRelease020.Add(new ServerId("s1"));
-        Begin();
-        var victim = World[2];
-
-        LosesState(victim);
-        _story.RunFor(5 * Story.Second);
-
-        Assert.Contains("until every member runs", StatusOf(victim).Problems[1]);
-        _ofRelease020.Clear();
-        Restart(World[1]);
-        IsRepaired(victim);
-    }
-
-    [Fact]
     public void The_third_divergence_in_an_hour_waits_for_an_operator_across_restarts()
     {
         Begin();
@@ -247,10 +230,7 @@ public sealed class HealingStates
     private void Begin(int servers = 3, bool heals = true, Breakage? breakage = null)
     {
         var node = new WorldSettings().Node with { Heals = heals };
-        _story = new Story(servers, breakage: breakage, node: node, machine: RegisterWorkload.Store with
-        {
-            Release = id => _ofRelease020.Contains(id) ? ReleaseLevel.V020 : ReleaseLevel.Current,
-        });
+        _story = new Story(servers, breakage: breakage, node: node, machine: RegisterWorkload.Store);
         World.StartServers();
         _story.Puts("ann", "k", times: 130);
     }

@@ -16,7 +16,6 @@ namespace RaftAkka.Simulation.Scenarios;
 internal sealed class HealingStory : Breakage
 {
     private readonly List<Action> _held = [];
-    private readonly HashSet<string> _oldReleases = [];
     private readonly Dictionary<string, StateKind> _kinds = [];
 
     public HealingStory(
@@ -27,7 +26,6 @@ internal sealed class HealingStory : Breakage
         var node = new WorldSettings().Node with { Heals = true, VerifyInterval = Story.Second };
         var machine = RegisterWorkload.Store with
         {
-            Release = id => _oldReleases.Contains(id.Value) ? ReleaseLevel.V020 : ReleaseLevel.Current,
             Create = (_, id) =>
                 _kinds.TryGetValue(id.Value, out var kind) ? new OfKind(kind) : new KeyValueMachine(),
             Digest = made => RegisterWorkload.Store.Digest((made as OfKind)?.Inner ?? made),
@@ -95,14 +93,6 @@ internal sealed class HealingStory : Breakage
     {
         server.LosePower("to get a new disk");
         DiskDamage.Wipe(server);
-        server.Start();
-    }
-
-    public void Runs(SimulatedServer server, ReleaseLevel release)
-    {
-        if (release == ReleaseLevel.Current) _oldReleases.Remove(server.Name);
-        else _oldReleases.Add(server.Name);
-        server.Kill("for another release");
         server.Start();
     }
 

@@ -7,7 +7,6 @@ namespace RaftAkka.Simulation.Scenarios;
 /// <summary>Which memory limit the leader writes to the log, and when.</summary>
 public sealed class MemoryLimits
 {
-    private const long OlderRelease = 0;
     private const long Small = 4_000;
     private const long Large = 6_000;
 
@@ -19,9 +18,6 @@ public sealed class MemoryLimits
         _story = new Story(servers: 5, machine: RegisterWorkload.Store with
         {
             Capacity = (_, server) => _capacities.GetValueOrDefault(server, Large),
-            Release = server => _capacities.GetValueOrDefault(server, Large) == OlderRelease
-                ? ReleaseLevel.V011
-                : ReleaseLevel.Current,
         });
         _story.World.StartServers();
         _story.Puts("ann", "first");
@@ -30,7 +26,7 @@ public sealed class MemoryLimits
     private long Limit => ((IManagedState)_story.Leader.Machine).Usage.MemoryLimit;
 
     [Fact]
-    public void A_small_store_has_nothing_in_its_log_that_an_older_release_cannot_read()
+    public void A_small_store_has_no_limit_in_its_log()
     {
         _story.RunFor(3 * Story.Second);
 
@@ -52,30 +48,16 @@ public sealed class MemoryLimits
         _story.EndsWell();
     }
 
-    [Theory]
-    [InlineData(Small)]
-    [InlineData(OlderRelease)]
-    public void A_new_leader_respects_a_member_that_is_down(long capacity)
+    [Fact]
+    public void A_new_leader_respects_a_member_that_is_down()
     {
         var follower = _story.Followers[0];
-        Restarts(follower, capacity);
+        Restarts(follower, Small);
 
         Story.Kills([follower, _story.Leader], "by the story");
         Grows();
 
-        Assert.Equal(capacity, Limit);
-    }
-
-    [Fact]
-    public void The_limit_waits_for_the_end_of_a_rolling_upgrade()
-    {
-        var last = _story.Followers[0];
-        Restarts(last, OlderRelease);
-        Grows();
-        Assert.Equal(0, Limit);
-
-        Restarts(last, Large);
-        Assert.Equal(Large, Limit);
+        Assert.Equal(Small, Limit);
     }
 
     [Fact]
@@ -105,22 +87,6 @@ public sealed class MemoryLimits
         _story.RunFor(Story.Second / 10);
         first.Kill("before it gives up on the small voter");
         _story.RunFor(5 * Story.Second);
-
-        Assert.Equal(Small, Limit);
-    }
-
-    // Seed 9405276.
-    [Fact]
-    public void A_dead_member_of_an_older_release_does_not_freeze_a_limit_that_has_begun()
-    {
-        var older = _story.Followers[0];
-        Grows();
-        Restarts(older, OlderRelease);
-        Story.Kills([older, _story.Leader], "by the story");
-        _story.RunFor(3 * Story.Second);
-
-        Restarts(_story.Followers.First(follower => follower.IsUp), Small);
-        _story.RunFor(3 * Story.Second);
 
         Assert.Equal(Small, Limit);
     }

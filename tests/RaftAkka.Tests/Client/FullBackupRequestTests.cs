@@ -23,10 +23,10 @@ public sealed class FullBackupRequestTests : ClientTest
     [Fact]
     public async Task A_leader_of_an_older_release_gets_no_order()
     {
-        Leads(takesOrders: false);
+        Leads("0.7.0");
 
         var refusal = await Assert.ThrowsAsync<SnapshotFailedException>(() => _call.Outcome);
-        Assert.Contains("before 0.5.0", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(OldReleases.Advice, refusal.Message, StringComparison.Ordinal);
         N1.ExpectNothing();
     }
 
@@ -39,19 +39,19 @@ public sealed class FullBackupRequestTests : ClientTest
         Assert.Contains("No backup was ordered", failure.Message, StringComparison.Ordinal);
     }
 
-    private void Leads(bool takesOrders)
+    private void Leads(string version)
     {
         N1.Sessions.ExpectMsg<AskStatus>();
         N1.Sessions.LastSender.Tell(
             new ServerStatus(N1.Id, ServerRole.Leader, View(1, N1), default, default, default)
             {
-                TakesBackupOrders = takesOrders,
+                Version = version,
             });
     }
 
     private void Answers(FullBackupStage stage)
     {
-        Leads(takesOrders: true);
+        Leads("0.8.0");
         Assert.Equal(7, N1.Sessions.ExpectMsg<OrderFullBackup>().Id);
         N1.Sessions.LastSender.Tell(new FullBackupProgress(N1.Id, stage, "the facts"));
     }

@@ -90,11 +90,11 @@ public sealed class InitTests : ClientTest
     [Fact]
     public void An_older_release_gets_no_request_that_it_cannot_read()
     {
-        Reports(N1, leader: null, ReleaseLevel.V020);
+        Reports(N1, leader: null, ReleaseLevel.Unknown);
         N1.ExpectNothing();
         Pass(_call.Timeout);
 
-        Assert.Contains("n1 runs a release without init", Failure.Message);
+        Assert.Contains("n1 knows no leader, and runs a release before 0.8.0", Failure.Message);
     }
 
     private Exception Failure => _call.Outcome.Exception!.InnerException!;

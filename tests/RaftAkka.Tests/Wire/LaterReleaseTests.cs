@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Tests.Support;
 using RaftAkka.Wire;
+using Proto = RaftAkka.Wire.Proto;
 
 namespace RaftAkka.Tests.Wire;
 
@@ -56,15 +57,14 @@ public sealed class LaterReleaseTests : StillTestKit
         MembershipRefusal.Unknown, Read(new MembersNotChanged(1, (MembershipRefusal)99, "", ClusterView.Empty)).Reason);
 
     [Fact]
-    public void Earlier_clients_repeat_a_change_that_would_cost_the_quorum_as_after_an_election()
+    public void A_refusal_that_would_cost_the_quorum_is_read_in_the_form_of_0_8_0_too()
     {
         var refused = new MembersNotChanged(1, MembershipRefusal.NoQuorumLeft, "", ClusterView.Empty);
-        var withoutLastField = _serializer.ToBinary(refused)[..^2];
+        var released = Proto.MembersNotChanged.Parser.ParseFrom(_serializer.ToBinary(refused));
+        (released.Reason, released.ExactReason) = ((int)MembershipRefusal.NoOwnTermCommit, released.Reason);
 
-        var earlier = _serializer.FromBinary(withoutLastField, Manifests.MembersNotChanged);
-
-        Assert.Equal(MembershipRefusal.NoOwnTermCommit, Assert.IsType<MembersNotChanged>(earlier).Reason);
-        Assert.Equal(MembershipRefusal.NoQuorumLeft, Read(refused).Reason);
+        Assert.Equal(refused.Reason, MemberMessages.FromProto(Manifests.MembersNotChanged, released).Reason);
+        Assert.Equal(refused.Reason, Read(refused).Reason);
     }
 
     [Fact]

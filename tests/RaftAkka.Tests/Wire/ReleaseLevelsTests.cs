@@ -2,42 +2,13 @@ using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Wire;
 
-/// <summary>The levels of messages that have exactly the fields of one release.</summary>
+/// <summary>The fields by which servers tell their release, and those that releases have added.</summary>
 public sealed class ReleaseLevelsTests
 {
     private const string Header = "0a180a066f72646572731204726166741a066e6f64652d312007";
     private const string Status = "0a066e6f64652d3110021a00";
 
     private readonly RaftSerializer _serializer = new(null!);
-
-    [Theory]
-    [InlineData("", 1)]
-    [InlineData("2829", 2)]               // applied
-    [InlineData("282930017064", 3)]       // applied, replica, capacity
-    [InlineData("2829300160047064", 4)]
-    [InlineData("60ac02", 255)]
-    public void A_follower_has_the_level_of_its_fields(string fields, byte level) => Assert.Equal(
-        (ReleaseLevel)level, Read<AppendAccepted>(Header + fields, Manifests.AppendAccepted).Release);
-
-    [Theory]
-    [InlineData("", 1)]
-    [InlineData("7001", 0)]   // A leader of 0.2.0 that knows no memory limit yet.
-    [InlineData("7064", 3)]
-    [InlineData("60027064", 2)]
-    public void A_leader_publishes_the_level_of_its_fields(string fields, byte level) => Assert.Equal(
-        (ReleaseLevel)level, Read<AppendEntries>(Header + fields, Manifests.AppendEntries).SharedRelease);
-
-    [Theory]
-    [InlineData("", 1, 1)]
-    [InlineData("5a05302e312e30", 2, 2)]         // version
-    [InlineData("5a05302e322e30b20100", 3, 3)]   // version, an empty URL
-    [InlineData("b20100b80104c00102", 4, 2)]
-    public void A_status_has_the_level_of_its_fields(string fields, byte level, byte shared)
-    {
-        var status = Read<ServerStatus>(Status + fields, Manifests.ServerStatus);
-
-        Assert.Equal(((ReleaseLevel)level, (ReleaseLevel)shared), (status.Release, status.SharedRelease));
-    }
 
     [Fact]
     public void A_clock_is_a_last_field_that_older_releases_skip_and_do_not_send()
@@ -72,19 +43,28 @@ public sealed class ReleaseLevelsTests
         Assert.Empty(Read<AppendEntries>(Header + "60047064", Manifests.AppendEntries).Outline);
     }
 
+    // With a level below 5 in any of these fields, a server of 0.8.0 waits for an upgrade.
     [Fact]
-    public void This_release_sends_its_level()
+    public void This_release_sends_the_levels_that_0_8_0_needs()
     {
-        var accepted = WireMessages.Golden.OfType<AppendAccepted>().Single();
-        var append = WireMessages.Golden.OfType<AppendEntries>().Single();
-        var status = WireMessages.Golden.OfType<ServerStatus>().Single();
-        var (own, shared) = (ReleaseLevel.Current, ReleaseLevel.V011);
+        var header = WireMessages.Golden.OfType<AppendAccepted>().Single().Header;
+        var accepted = Sent(new AppendAccepted(header, default, default));
+        var append = Sent(new AppendEntries(header, EntryId.Zero, LogSlice.Empty, default, default));
+        var status = Sent(
+            new ServerStatus(header.Sender, ServerRole.Leader, ClusterView.Empty, default, default, default));
 
-        Assert.Equal(own, Sent(accepted with { Release = own }).Release);
-        Assert.Equal(shared, Sent(append with { SharedRelease = shared }).SharedRelease);
-        status = Sent(status with { Release = own, SharedRelease = shared });
-        Assert.Equal((own, shared), (status.Release, status.SharedRelease));
+        Assert.Equal((6, 5), ((int)accepted.Release, (int)append.SharedRelease));
+        Assert.Equal((6, 5), ((int)status.Release, (int)status.SharedRelease));
     }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("b80104", true)]
+    [InlineData("5a05302e372e30b80105", true)]    // 0.7.0
+    [InlineData("5a05302e382e30b80105", false)]   // 0.8.0
+    [InlineData("5a06302e31302e30b80107", false)]   // 0.10.0
+    public void A_status_shows_an_old_release_by_its_level_or_its_version(string fields, bool isOld) =>
+        Assert.Equal(isOld, Read<ServerStatus>(Status + fields, Manifests.ServerStatus).IsOfOldRelease);
 
     private T Read<T>(string hex, string manifest) =>
         (T)_serializer.FromBinary(Convert.FromHexString(hex), manifest);

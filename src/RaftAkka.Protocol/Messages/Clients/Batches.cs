@@ -9,9 +9,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// <see cref="BatchRefused"/>. A duplicate may register a second session, which expires unused.
 /// </summary>
 /// <param name="Batch">The client's number for this request.</param>
-/// <param name="Token">
-/// The client's random token for the session. Clients of older releases send none, and are refused.
-/// </param>
+/// <param name="Token">The client's random token for the session. Without one, it is refused.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RegisterSession(long Batch, SessionToken Token) : IClientRequest;
 
@@ -65,7 +63,7 @@ public sealed record SendQueries(
 
     /// <summary>
     /// The size of the messages into which the server splits the answer, in bytes. A larger result travels
-    /// alone. 0 asks for one message, as clients before 0.5.0 need it.
+    /// alone. 0 asks for one message.
     /// </summary>
     internal int AnswerPartBytes { get; init; }
 

@@ -58,13 +58,13 @@ public sealed record ConnectClient(ClusterId Cluster, GroupName Group, string Cl
 public sealed record ClientConnected(
     ServerId Server, ClusterView View, int BatchBytesMax, int BatchesInFlightMax) : IClientReply
 {
-    /// <summary>Whether the server fills <see cref="KeepAliveReply.InProgress"/>, which older releases do not.</summary>
+    /// <summary>Whether the server fills <see cref="KeepAliveReply.InProgress"/>.</summary>
     internal bool ReportsProgress { get; init; }
 
-    /// <summary>Whether the server knows <see cref="SendQueries.AnswerPartBytes"/>, as of 0.5.0.</summary>
+    /// <summary>Whether the server knows <see cref="SendQueries.AnswerPartBytes"/>.</summary>
     internal bool SplitsAnswers { get; init; }
 
-    /// <summary>The name of a typed machine's type of commands. Null for others, and before 0.7.0.</summary>
+    /// <summary>The name of a typed machine's type of commands. Null for others.</summary>
     internal string? CommandType { get; init; }
 
     /// <summary>As <see cref="KeepAliveReply.InProgress"/>. A client that returns does not send these again.</summary>
@@ -84,7 +84,7 @@ public sealed record ClientRefused(ServerId Server, string Reason, bool IsFinal)
     /// <summary>Whether the server is still preparing a backup, so that the client should keep waiting.</summary>
     internal bool IsWorking { get; init; }
 
-    /// <summary>The server's cluster, if the client has expected another. Null before 0.5.0.</summary>
+    /// <summary>The server's cluster, if the client has expected another.</summary>
     internal ClusterId? Cluster { get; init; }
 }
 

@@ -38,15 +38,10 @@ public sealed record ServerStatus(
     ServerId Server, ServerRole Role, ClusterView View,
     LogIndex LastIndex, LogIndex CommitIndex, LogIndex AppliedIndex) : IClientReply
 {
-    /// <summary>
-    /// The last index in the server's newest snapshot; 0 if there is none, or if an older release does not
-    /// send it.
-    /// </summary>
+    /// <summary>The last index in the server's newest snapshot; 0 if there is none.</summary>
     public LogIndex SnapshotIndex { get; init; }
 
-    /// <summary>
-    /// The first index after the base of the server's log; 0 if an older release does not send it.
-    /// </summary>
+    /// <summary>The first index after the base of the server's log.</summary>
     public LogIndex FirstIndex { get; init; }
 
     /// <summary>The state of the server's disk.</summary>
@@ -58,29 +53,22 @@ public sealed record ServerStatus(
     /// <summary>The index at which its state was last compared; 0 if not since the server's start.</summary>
     public LogIndex ComparedIndex { get; init; }
 
-    /// <summary>
-    /// The version of RaftAkka that the server runs, such as <c>0.1.0</c>; empty if an older release does not send it.
-    /// </summary>
+    /// <summary>The version of RaftAkka that the server runs, such as <c>0.9.0</c>.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>How many clients are connected to the server; 0 if an older release does not send it.</summary>
+    /// <summary>How many clients are connected to the server.</summary>
     public int Clients { get; init; }
 
     /// <summary>
     /// How long the leader's entries have recently taken from the append until a majority had stored them, as a moving
-    /// average. Zero if the server does not lead, if its metrics are not collected, or if an older release does not send it.
+    /// average. Zero if the server does not lead, or if its metrics are not collected.
     /// </summary>
     public TimeSpan CommitDuration { get; init; }
 
-    /// <summary>
-    /// The progress of the other servers; empty if the server does not lead, or if an older release does not send it.
-    /// </summary>
+    /// <summary>The progress of the other servers; empty if the server does not lead.</summary>
     public IReadOnlyList<MemberProgress> Progress { get; init; } = [];
 
-    /// <summary>
-    /// The problems that the server has or sees, each as a sentence with what to do. Empty if there are none,
-    /// or if an older release does not send them.
-    /// </summary>
+    /// <summary>The problems that the server has or sees, each as a sentence with what to do.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
     /// <summary>The step of the server's joining or repair. <see cref="Problems"/> has the details.</summary>
@@ -88,7 +76,7 @@ public sealed record ServerStatus(
 
     /// <summary>
     /// How many servers may stop, whichever they are, if the followers hear each other. Null if the server does
-    /// not lead, if a write may fail even now, or if an older release does not send it.
+    /// not lead, or if a write may fail even now.
     /// </summary>
     public int? FailuresTolerated { get; init; }
 
@@ -102,8 +90,7 @@ public sealed record ServerStatus(
     internal string BackupPosition { get; init; } = "";
 
     /// <summary>
-    /// The time of the last verified full backup from which a restore can begin. Null without one, or if an
-    /// older release does not send it.
+    /// The time of the last verified full backup from which a restore can begin. Null without one.
     /// </summary>
     public DateTimeOffset? LastFullBackup { get; init; }
 
@@ -113,13 +100,13 @@ public sealed record ServerStatus(
     /// <summary>The random id that tells this cluster from others with its name; null if it is not known.</summary>
     public string? FoundingId => View.Founding is { Value: not 0 } id ? id.ToString() : null;
 
-    /// <summary>The address in the server's settings; empty if an older release does not send it.</summary>
+    /// <summary>The address in the server's settings.</summary>
     internal string Address { get; init; } = "";
 
-    /// <summary>The server's calendar time. Null without a backup target, and before 0.5.0.</summary>
+    /// <summary>The server's calendar time. Null without a backup target.</summary>
     internal DateTimeOffset? Clock { get; init; }
 
-    /// <summary>Whether the server knows <see cref="OrderFullBackup"/>. False before 0.5.0.</summary>
+    /// <summary>Without it, a client of 0.8.0 sends no <see cref="OrderFullBackup"/>.</summary>
     internal bool TakesBackupOrders { get; init; }
 
     /// <summary>The members that have long left the server's probes unanswered.</summary>
@@ -128,12 +115,10 @@ public sealed record ServerStatus(
     /// <summary>Whether the server holds committed writes that a leader contradicts.</summary>
     internal bool IsContradicted { get; init; }
 
-    /// <summary>Whether its state machine does not know a committed command. False before 0.7.0.</summary>
+    /// <summary>Whether its state machine does not know a committed command.</summary>
     internal bool IsSuspended { get; init; }
 
-    /// <summary>
-    /// The groups whose servers run at this address, or have run there, with this one. Empty before 0.5.0.
-    /// </summary>
+    /// <summary>The groups whose servers run at this address, or have run there, with this one.</summary>
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 
     /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
@@ -141,8 +126,11 @@ public sealed record ServerStatus(
 
     internal ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
 
-    /// <summary>The lowest release level of the members, as the server's latest leader published it.</summary>
-    internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.Current;
+    /// <summary>A release level that all members have. The etcd endpoint of 0.8.0 waits for it.</summary>
+    internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.V080;
+
+    /// <summary>Whether the status proves a release before 0.8.0.</summary>
+    internal bool IsOfOldRelease => Release < ReleaseLevel.V080 || OldReleases.Include(Version);
 }
 
 /// <summary>How far a server is with joining or with a repair. The numbers are part of the wire format.</summary>
@@ -173,7 +161,7 @@ public enum HealingStep : byte
 /// <summary>The state of a server's disk. The numbers are part of the wire format.</summary>
 public enum DiskState : byte
 {
-    /// <summary>Unknown, because an older release does not send it.</summary>
+    /// <summary>The server has not sent it.</summary>
     Unknown = 0,
 
     /// <summary>The disk works.</summary>

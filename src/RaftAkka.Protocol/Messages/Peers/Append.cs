@@ -33,13 +33,15 @@ internal sealed record AppendEntries(
     /// <summary>Likewise the feature level that all members are known to have.</summary>
     internal byte SharedLevel { get; init; }
 
-    /// <summary>Likewise the lowest release level that a member is known to have.</summary>
-    internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.Current;
+    /// <summary>
+    /// A release level that all members have. Without it, a follower of 0.8.0 takes them for older ones.
+    /// </summary>
+    internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.V080;
 
     /// <summary>
     /// The <see cref="Rules.LogTerms.Outline"/> of the leader's log, for a follower whose log it has not
-    /// matched yet; otherwise empty, as from releases before 0.4.0. Without it, neither a heartbeat nor a
-    /// snapshot may show that the leader lacks the follower's committed entries.
+    /// matched yet; otherwise empty. Without it, neither a heartbeat nor a snapshot may show that the
+    /// leader lacks the follower's committed entries.
     /// </summary>
     internal IReadOnlyList<EntryId> Outline { get; init; } = [];
 
@@ -72,7 +74,7 @@ internal sealed record AppendAccepted(
     /// </summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>The follower's release level, which tells which of the other properties it reports.</summary>
+    /// <summary>The follower's release level.</summary>
     internal ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
 
     /// <summary>The bytes of memory that the follower has for its state machine.</summary>
@@ -86,7 +88,7 @@ internal sealed record AppendAccepted(
 
     /// <summary>
     /// The follower's <see cref="Engines.StorageBacklog.Percent"/>. 0 below <see
-    /// cref="Rules.BacklogRule.SlowFrom"/>, and before 0.5.0.
+    /// cref="Rules.BacklogRule.SlowFrom"/>.
     /// </summary>
     internal int Backlog { get; init; }
 
@@ -105,7 +107,7 @@ internal sealed record AppendAccepted(
     /// <summary>Whether clients wait for the follower's state, so that it needs each commit index at once.</summary>
     internal bool WantsCommits { get; init; }
 
-    /// <summary>The follower's calendar time; null without backups, and up to 0.5.0.</summary>
+    /// <summary>The follower's calendar time; null without backups.</summary>
     internal DateTimeOffset? Clock { get; init; }
 }
 

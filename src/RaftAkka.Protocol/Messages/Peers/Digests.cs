@@ -1,8 +1,8 @@
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
-/// The leader asks a follower for the digest of its state, if <see cref="AppendAccepted.Release"/> shows that
-/// the follower knows this message. A duplicate gets the same <see cref="DigestReply"/>.
+/// The leader asks a follower for the digest of its state. A duplicate gets the same
+/// <see cref="DigestReply"/>.
 /// </summary>
 /// <param name="Header">Contains the leader's term.</param>
 /// <param name="Round">The number of the comparison within the term.</param>

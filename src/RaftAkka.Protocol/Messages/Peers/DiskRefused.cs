@@ -18,7 +18,7 @@ internal sealed record DiskRefused(MessageHeader Header, DiskId Disk) : IPeerMes
 
     /// <summary>
     /// The sender's view of the cluster, for the receiver's clients, because the receiver gets no other
-    /// messages any more. Null from older releases.
+    /// messages any more.
     /// </summary>
     public ClusterView? View { get; init; }
 }

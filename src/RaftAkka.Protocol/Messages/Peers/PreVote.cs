@@ -13,7 +13,7 @@ internal sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, E
 {
     /// <summary>
     /// During bootstrap: the members in the sender's settings. A server with other settings refuses. Null if
-    /// the sender's log has the members, or from older releases.
+    /// the sender's log has the members.
     /// </summary>
     public Configuration? Bootstrap { get; init; }
 

@@ -20,7 +20,7 @@ internal sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMess
 /// </param>
 internal sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex Index) : IPeerMessage
 {
-    /// <summary>The end of the leader's log, which a doubtful follower must reach. 0 from earlier releases.</summary>
+    /// <summary>The end of the leader's log, which a doubtful follower must reach.</summary>
     internal LogIndex LastIndex { get; init; }
 }
 

@@ -117,7 +117,7 @@ internal static class AppendCodec
             IsAnnouncement = isAnnouncement,
             Outline = outline,
             SharedLevel = byte.CreateSaturating(level),
-            SharedRelease = ReleaseLevels.OfMembers(release, capacity),
+            SharedRelease = (ReleaseLevel)byte.CreateSaturating(release),
             MemoryLimit = Fields.Number(manifest, "the memory limit", capacity),
         };
     }
@@ -199,7 +199,7 @@ internal static class AppendCodec
             Fields.Round(manifest, round), Fields.Number(manifest, "the lease", lease))
         {
             Applied = Fields.Index(manifest, "the applied index", applied),
-            Release = ReleaseLevels.OfFollower(release, applied, replica),
+            Release = (ReleaseLevel)byte.CreateSaturating(release),
             FeatureLevel = byte.CreateSaturating(level),
             Capacity = Fields.Number(manifest, "the capacity", capacity),
             Replica = ReplicaMessages.State(replica),

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 
@@ -169,8 +170,8 @@ internal static class ClientReplies
         Version = Fields.Text(manifest, "the version", proto.Version),
         Clients = Fields.Count(manifest, "the number of clients", proto.Clients),
         EndpointUrl = Fields.Text(manifest, "the URL of the endpoint", proto.EndpointUrl),
-        Release = ReleaseLevels.OfServer(proto),
-        SharedRelease = ReleaseLevels.OfMembers(proto),
+        Release = (ReleaseLevel)byte.CreateSaturating(proto.Release),
+        SharedRelease = (ReleaseLevel)byte.CreateSaturating(proto.SharedRelease),
         CommitDuration = TimeSpan.FromMicroseconds(Fields.Count(manifest, "the commit duration", proto.CommitDuration)),
         Progress = MemberMessages.Progress(manifest, proto.Progress),
         Healing = proto.Healing <= (uint)HealingStep.Blocked ? (HealingStep)proto.Healing : HealingStep.Unknown,

@@ -37,21 +37,17 @@ internal static class MemberMessages
         Fields.Number(manifest, "the id", proto.Id), Fields.Server(manifest, "the leader", proto.Leader),
         Fields.Index(manifest, "the index", proto.Index), Members(manifest, proto.Members));
 
-    // Clients before 0.5.0 give up on a reason that they do not know. While a voter restarts, they have to
-    // ask again, as they do after an election.
     public static IMessage ToProto(MembersNotChanged message) => new Proto.MembersNotChanged
     {
         Id = message.Id,
-        Reason = message.Reason is MembershipRefusal.NoQuorumLeft
-            ? (int)MembershipRefusal.NoOwnTermCommit
-            : (int?)message.Reason ?? 0,
-        ExactReason = message.Reason is MembershipRefusal.NoQuorumLeft ? (int)message.Reason : 0,
+        Reason = (int?)message.Reason ?? 0,
         Facts = Fields.CutText(message.Facts),
         View = Views.ToProto(message.View),
     };
 
     public static MembersNotChanged FromProto(string manifest, Proto.MembersNotChanged proto) => new(
         Fields.Number(manifest, "the id", proto.Id),
+        // Release 0.8.0 sends one of the reasons in a field of its own.
         RefusalOf(proto.ExactReason) ?? RefusalOf(proto.Reason),
         Fields.Text(manifest, "the facts", proto.Facts), Views.FromProto(manifest, proto.View));
 

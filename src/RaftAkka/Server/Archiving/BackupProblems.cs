@@ -25,7 +25,7 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
                 : $"This server finds no restorable backup of its cluster in {health.Location}.";
             return health.IsWriter || health.Failures.Any() || health.RefusalOfLatest is not null
                 ? facts
-                : $"{facts} If the leader reports no problem, check that it runs 0.4.0 or later with "
+                : $"{facts} If the leader reports no problem, check that it has "
                     + "the same raft.backup.target, and that all servers share a folder.";
         }
     }

@@ -165,7 +165,7 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 + "run 'raftakka member update ID HOST:PORT'.");
         if (state.Founding == FoundingId.None)
             throw new UnusableBackupException(
-                "The cluster has no founding id yet. It gets one when all members run 0.3.0 or later.");
+                "The cluster has no founding id yet. It gets one when all members answer the leader.");
     }
 
     private HistoryEnd? EndOf(BackupHistory head)

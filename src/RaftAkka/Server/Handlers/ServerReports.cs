@@ -22,8 +22,6 @@ internal static class ServerReports
             Disk = context.Disk.ReportedState,
             Replica = context.Replica.State,
             ComparedIndex = context.Replica.ComparedIndex,
-            Release = server.Rules.Release,
-            SharedRelease = server.View.SharedLevels.Release,
             Version = ProgramVersion.Current,
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,

@@ -108,8 +108,7 @@ internal sealed class Applicant
             _oldData = null;
         }
 
-        // The servers of a list usually found their cluster at once, and earlier releases do not know the
-        // question.
+        // The servers of a list usually found their cluster at once.
         var awaitsFounders = !Discovers && Damage is null && !_wasRefused && _oldData is null
             && Starter.Log != OwnLog.Restored
             && _server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax;

@@ -69,8 +69,6 @@ internal sealed class AutomaticRepairs(
 
     private bool MayRepair(RepairNeed need) =>
         HasGoodState && server.State.HasCommittedInTerm
-        && followers.All.ToArray().Select(one => one.Release).Append(server.Rules.Release)
-            .All(release => release is ReleaseLevel.Unknown or > ReleaseLevel.V020)
         && members.Current.HasMajority(voter => voter == server.Id || IsHealthy(voter, need));
 
     // To replace a state takes a majority with undisputed ones. A server that has none loses nothing, so for

@@ -75,7 +75,7 @@ internal sealed class Autopilot(
         if (!IsSettled || members.Index == LogIndex.Zero) return;
 
         if (members.Current.Founding == FoundingId.None && server.Parts.Start.NewFounding != FoundingId.None
-            && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.V030))
+            && members.Current.Members.All(member => HasReported(member.Id)))
             changes.Append(members.Current.WithFounding(server.Parts.Start.NewFounding));
         else if (server.Settings.Heals && FindSpare() is { } spare) TakeOver(spare);
     }
@@ -126,25 +126,18 @@ internal sealed class Autopilot(
         server.Rules.Obstacles(members.Current, seat, HealthOf).Select(obstacle => obstacle.Facts)
             .FirstOrDefault();
 
+    private bool HasReported(ServerId id) => !followers.TryFind(id, out var follower) || follower.HasReported;
+
     private MemberHealth HealthOf(ServerId id)
     {
         if (!followers.TryFind(id, out var follower))
-            return new MemberHealth(
-                TimeSpan.Zero, Answers: true, IsSound: server.MachineHealth.Divergence is null,
-                server.Rules.Release);
+            return new(TimeSpan.Zero, Answers: true, IsSound: server.MachineHealth.Divergence is null);
 
         var silence = server.Now - follower.LastHeard;
         var answers = silence < AnswerTimeout;
         var isSound = answers
             && follower is { Report: not null, Doubt: null, Replica: not ReplicaState.Outvoted }
             && members.Current.Find(id)?.Disk != DiskId.RolledBack;
-
-        // A member that has not told its level yet will, unless it is down. A founding id shows that it once
-        // has.
-        var release =
-            follower.Release != ReleaseLevel.Unknown || answers || members.Current.Founding == FoundingId.None
-                ? follower.Release
-                : server.View.SharedLevels.Release;
-        return new MemberHealth(silence, answers, isSound, release);
+        return new MemberHealth(silence, answers, isSound);
     }
 }

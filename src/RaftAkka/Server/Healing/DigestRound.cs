@@ -24,9 +24,9 @@ internal sealed class DigestRound(
 
     public bool HasEnded => _digests.Count == servers.Count;
 
-    /// <summary>Whether a follower knows the messages of a comparison, which older releases refuse.</summary>
+    /// <summary>Whether a follower answers, and is not catching up.</summary>
     public static bool CanAsk(PeerProgress follower, ServerContext server) =>
-        follower.Release >= ReleaseLevel.V020 && IsHeard(follower, server);
+        follower.HasReported && IsHeard(follower, server);
 
     public void Add(ServerId from, Digest digest)
     {
@@ -56,8 +56,7 @@ internal sealed class DigestRound(
         if (id == server.Id) return null;
         if (!followers.TryFind(id, out var follower) || !IsHeard(follower, server))
             return Digest.None("it does not answer the leader") with { IsTemporary = _lastAsked is not null };
-        if (follower.Release == ReleaseLevel.Unknown) return Digest.NotNow("it is catching up");
 
-        return follower.Release < ReleaseLevel.V020 ? Digest.None("it runs an older release") : null;
+        return follower.HasReported ? null : Digest.NotNow("it is catching up");
     }
 }

@@ -18,7 +18,7 @@ internal static class HealingTexts
         + "then gets the data from there.";
 
     public const string WaitsForLeader =
-        "It waits for a leader, which must run 0.3.0 or later. An election needs a majority of voters with "
+        "It waits for a leader. An election needs a majority of voters with "
         + "sound data. If that majority is lost for good, a survivor needs a forced recovery ('recover').";
 
     public const string WaitsForLeaderWithDamage = $"{WaitsForLeader} Its data is unchanged.";

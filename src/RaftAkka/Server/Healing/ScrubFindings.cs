@@ -27,8 +27,8 @@ internal sealed class ScrubFindings(
     private const string WaitsForDirectory = "The directory of the server's state is no longer at its path, "
         + "or cannot be read, so the server changes nothing. Put it back, or mount its volume: the next "
         + "checkpoint needs it.";
-    private const string WaitsForOthers = "Keep the server running. It is repaired when a leader, the other "
-        + "voters and 0.3.0 or later on all members allow it. Check the disk.";
+    private const string WaitsForOthers = "Keep the server running. It is repaired when a leader and the "
+        + "other voters allow it. Check the disk.";
     private const string OnlyReports = "The server continues and leaves the file as it is, but may stop when "
         + "it needs it. Check the disk, and replace the server, or back up its state if it is the only one.";
 
@@ -116,8 +116,7 @@ internal sealed class ScrubFindings(
         // A leader of two tolerates no failure, but a deleted state would stop it with the next flush.
         var mayStepDown = tolerance is null || tolerance.Failures > 0
             || (found.Absence == Absence.StateIsDeleted && tolerance is { Failures: 0, HasSuccessor: true });
-        var isReplaceable = server.View.Current.Leader is not null && mayStepDown
-            && server.View.SharedLevels.Release > ReleaseLevel.V020;
+        var isReplaceable = server.View.Current.Leader is not null && mayStepDown;
         return isReplaceable ? null : WaitsForOthers;
     }
 

@@ -13,28 +13,22 @@ using RaftAkka.Wire;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Publishes the lowest release level and feature level of the members; one that has not reported counts with
-/// the levels published before. Refuses the commands of a feature level until every member has that level, so
-/// that a rolling upgrade suspends no server. See <see cref="IFeatureLevels.FeatureLevelMax"/>.
+/// Publishes the lowest feature level that the members are known to have. Refuses the commands of a level
+/// until every member has that level, so that a rolling upgrade suspends no server. See <see
+/// cref="IFeatureLevels.FeatureLevelMax"/>.
 /// </summary>
 internal sealed class FeatureGate(ServerContext server, Followers followers, Applier applier)
 {
-    private IJournalEnd? Journal =>
-        server.Parts.Features is { IsValueCreated: true } created ? created.Value.Journal : null;
+    private IJournalEnd? Journal => server.Parts.Journal;
 
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
-        var (release, feature) = (server.Rules.Release, server.Parts.FeatureLevel);
+        var level = server.Parts.FeatureLevel;
         foreach (var follower in followers.All)
-        {
-            var its = follower.Release;
-            if (its == ReleaseLevel.Unknown) its = server.View.SharedLevels.Release;
-            if (its < release) release = its;
-            if (!follower.IsBeingRemoved) feature = Math.Min(feature, LevelOf(follower));
-        }
+            if (!follower.IsBeingRemoved) level = Math.Min(level, KnownLevelOf(follower));
 
-        server.View.SharedLevels = (release, feature);
+        server.View.SharedLevel = level;
     }
 
     /// <returns>Whether the proposal may enter the log. Otherwise its sender has a refusal.</returns>
@@ -73,7 +67,12 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, App
     private PeerProgress? Lowest() => followers.All.ToArray().Where(follower => !follower.IsBeingRemoved)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
-    // A restart of all servers forgets the published level, but the state shows that all members had it.
+    // Every supported release has the journal's lowest level, so a silent member holds up only later ones.
+    // If it is older after all, it suspends at the command, and applies it after its upgrade.
     private byte LevelOf(PeerProgress follower) => follower.Report?.FeatureLevel
-        ?? Math.Max(server.View.SharedLevels.Feature, Journal?.FeatureLevelOfState ?? 0);
+        ?? Math.Max(KnownLevelOf(follower), Journal?.FeatureLevelMin ?? 0);
+
+    // A restart of all servers forgets the published level, but the state shows that all members had it.
+    private byte KnownLevelOf(PeerProgress follower) => follower.Report?.FeatureLevel
+        ?? Math.Max(server.View.SharedLevel, Journal?.FeatureLevelOfState ?? 0);
 }

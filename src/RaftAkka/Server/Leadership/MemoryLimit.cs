@@ -10,12 +10,12 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Writes the capacity of the smallest voter to the log, as the state's memory limit. So all servers refuse
-/// the same commands, whatever their heaps. It writes nothing while a member's release has no such limit.
+/// the same commands, whatever their heaps.
 /// </summary>
 internal sealed class MemoryLimit(
     ServerContext server, Members members, Followers followers, Applier applier, ProposalQueue proposals)
 {
-    // Older releases cannot read the entry. Without it, a small state can still go back to one of them.
+    // A state that is far below the limit needs no entry.
     private const int NeededFromOneIn = 4;
 
     // Stands for the members that do not answer this leader.
@@ -46,9 +46,6 @@ internal sealed class MemoryLimit(
     // 0 for no limit; null while a member may be about to tell.
     private long? Smallest(long logged)
     {
-        // No older release gets past a limit in the log, so a silent one must not keep that limit too high.
-        if (logged == 0 && server.View.SharedLevels.Release < ReleaseLevel.V020) return 0;
-
         var smallest = server.Capacity.Own;
         foreach (var follower in followers.All)
         {

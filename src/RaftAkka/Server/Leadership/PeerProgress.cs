@@ -45,7 +45,8 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The last entry that the follower's state machine is known to have applied.</summary>
     public LogIndex Applied => Report?.Applied ?? LogIndex.Zero;
 
-    public ReleaseLevel Release => Report?.Release ?? ReleaseLevel.Unknown;
+    /// <summary>Whether the follower has accepted an append in this term, and rejected none since.</summary>
+    public bool HasReported => Report is { Release: not ReleaseLevel.Unknown };
 
     /// <summary>The follower's memory for its state machine; null until it accepts an append.</summary>
     public long? Capacity => Report?.Capacity;

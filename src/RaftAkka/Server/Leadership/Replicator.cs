@@ -142,8 +142,7 @@ internal sealed class Replicator(
             server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
         {
             MemoryLimit = server.Capacity.Smallest ?? StateCapacity.Unknown,
-            SharedLevel = server.View.SharedLevels.Feature,
-            SharedRelease = server.View.SharedLevels.Release,
+            SharedLevel = server.View.SharedLevel,
             Outline = follower.Mode == PeerMode.Pipelining ? [] : known.Terms.Outline(),
         });
     }

@@ -55,7 +55,7 @@ internal sealed class VoterReadiness(
     /// <summary>Whether a follower would answer clients right after a transfer of leadership.</summary>
     public bool CanTakeOver(ServerId id, LogIndex committed) =>
         followers.TryFind(id, out var follower) && IsHeard(follower) && Counts(id, committed)
-        && ReportsNoFault(follower) && AppliedBy(follower) >= LogIndex.Max(committed, _previousSample);
+        && ReportsNoFault(follower) && follower.Applied >= LogIndex.Max(committed, _previousSample);
 
     /// <summary>Whether a follower has just answered, and is not outvoted.</summary>
     public bool IsHeard(PeerProgress follower) =>
@@ -87,19 +87,15 @@ internal sealed class VoterReadiness(
 
     private static bool ReportsNoFault(PeerProgress follower) => follower.Report?.Fitness == Fitness.Full;
 
-    // Release 0.1.0 does not report what it has applied.
-    private static LogIndex AppliedBy(PeerProgress follower) =>
-        follower.Release == ReleaseLevel.V010 ? follower.Match : follower.Applied;
-
     // The worst comes first. A follower with a fault may refuse to campaign, one that replays keeps all
     // clients waiting, and a leader's backlog slows all writes. Under load, any follower may trail a little.
     private (bool HasFault, long ToReplay, int Backlog, long Rank, bool Trails) DrawbacksOf(
         PeerProgress follower) => (
         HasFault: !ReportsNoFault(follower),
-        ToReplay: Math.Max(0, _previousSample.Value - AppliedBy(follower).Value),
+        ToReplay: Math.Max(0, _previousSample.Value - follower.Applied.Value),
         follower.Backlog,
         Rank: -(long)(members.Current.Find(follower.Peer)?.Priority ?? 0),
-        Trails: AppliedBy(follower) < server.State.CommitIndex);
+        Trails: follower.Applied < server.State.CommitIndex);
 
     // The leader gets no acknowledgements from it that count, whatever it has reported.
     private bool IsAway(PeerProgress follower) =>

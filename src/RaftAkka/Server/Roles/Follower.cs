@@ -112,9 +112,12 @@ internal sealed class Follower : Role
         Context.VoteLease.Grant(now);
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
-        if (!append.IsAnnouncement) Server.Capacity.Learn(append.MemoryLimit);
-        if (!append.IsAnnouncement && append.SharedRelease != ReleaseLevel.Unknown)
-            Server.View.SharedLevels = (append.SharedRelease, append.SharedLevel);
+        if (!append.IsAnnouncement)
+        {
+            Server.Capacity.Learn(append.MemoryLimit);
+            Server.View.SharedLevel = append.SharedLevel;
+            Server.OldPeers.OnLeader(leader, append);
+        }
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
@@ -157,7 +160,6 @@ internal sealed class Follower : Role
             Capacity = Server.Capacity.Own,
             Room = Context.Snapshots.MeasureRoom(),
             Backlog = Context.Applier.Backlog.SlowingPercent,
-            Release = Server.Rules.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
             IsSpare = Server.Settings.IsSpare,
             Fitness = Context.Fitness,

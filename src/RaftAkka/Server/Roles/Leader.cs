@@ -203,6 +203,7 @@ internal sealed class Leader : Role
         if (IsOfFutureRound(accepted, accepted.Round) || !TryHear(accepted, out var follower)) return;
 
         follower.Report = accepted;
+        Server.OldPeers.OnFollower(follower.Peer, accepted);
         if (accepted.Clock is { } clock)
             Server.PeerClocks.OnHeard(follower.Peer, clock - Server.CalendarTime);
         if (follower.Doubt?.IsRefutedBy(accepted) == true) follower.EndDoubt();
@@ -227,7 +228,7 @@ internal sealed class Leader : Role
     {
         if (IsOfFutureRound(rejected, rejected.Round) || !TryHear(rejected, out var follower)) return;
 
-        // It may have restarted with an older release.
+        // It may have restarted, with another release or state.
         if (follower.Report is { } report)
             follower.Report = report with { Release = ReleaseLevel.Unknown, Replica = ReplicaState.Unknown };
         _reads.OnRoundAnswered(follower.Peer, rejected.Round, rejected.LeaseMilliseconds);

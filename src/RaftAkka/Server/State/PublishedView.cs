@@ -26,8 +26,8 @@ internal sealed class PublishedView(
 
     public FoundingId Founding => Current.Founding.GetValueOrDefault();
 
-    /// <summary>The lowest levels among the members, according to the latest leader.</summary>
-    public (ReleaseLevel Release, byte Feature) SharedLevels { get; set; } = (ReleaseLevel.Current, 0);
+    /// <summary>The lowest feature level among the members, according to the latest leader.</summary>
+    public byte SharedLevel { get; set; }
 
     /// <summary>The leader of the current term, even if it is silent now (§5.2); null if unknown.</summary>
     public ServerId? LeaderOf(Term term) => _latestLeader is var (latest, leader) && latest == term ? leader : null;

@@ -52,6 +52,8 @@ internal sealed class ServerContext(
 
     public PeerClocks PeerClocks { get; } = new();
 
+    public OldPeers OldPeers { get; } = new(parts, events);
+
     public RaftState State { get; } = new(parts.Log, clock);
 
     /// <summary>The health of the state machine.</summary>

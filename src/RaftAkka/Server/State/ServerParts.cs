@@ -35,6 +35,9 @@ internal sealed record ServerParts(
     public byte FeatureLevel =>
         Features is { IsValueCreated: true, Value.Levels: { } levels } ? levels.FeatureLevelMax : default;
 
+    /// <summary>The state machine; null if it is no journal, or does not exist yet.</summary>
+    public IJournalEnd? Journal => Features is { IsValueCreated: true } made ? made.Value.Journal : null;
+
     /// <summary>The state machine; null if it does not tell how it grows, or does not exist yet.</summary>
     public IGrowingMachine? Growing => Features is { IsValueCreated: true } made ? made.Value.Growing : null;
 

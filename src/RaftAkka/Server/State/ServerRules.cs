@@ -18,9 +18,6 @@ internal record ServerRules
 
     public Func<LogTerms, EntryId, LogSlice, LogMatch> Match { get; init; } = LogMatching.Compare;
 
-    /// <summary>The level that the server reports. Simulations play earlier releases with it.</summary>
-    public ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
-
     public Func<LogTerms, LogIndex, LogIndex, Term, LogIndex> Commit { get; init; } = CommitRule.Advance;
 
     public Func<LogIndex, LogIndex, LogIndex, LogIndex> FollowCommit { get; init; } = CommitRule.Follow;

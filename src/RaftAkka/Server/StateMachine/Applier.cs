@@ -170,7 +170,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         server.MachineHealth.OnDispatched();
         server.Parts.Machine.Tell(new ApplyEntries(entries, Awaited.TakeThrough(DispatchedIndex))
         {
-            SharedLevel = server.View.SharedLevels.Feature,
+            SharedLevel = server.View.SharedLevel,
             AreDurableHere = server.State.Ledger.Durable >= DispatchedIndex,
         });
         CaptureIfDue();

@@ -54,8 +54,6 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
         : _repair.Received is var (percent, at) && server.Now - at < SnapshotPolicy.RetryAfter
             ? RepairProblems.Receives(percent)
         : Need == RepairNeed.None ? RepairProblems.IsRepeated(_repair.Divergences.Count)
-        : server.View.SharedLevels.Release is > ReleaseLevel.Unknown and <= ReleaseLevel.V020
-            ? RepairProblems.WaitsForUpgrade
         : RepairProblems.WaitsForLeader;
 
     /// <summary>Call at the start, after the machine has got the newest snapshot, if any.</summary>

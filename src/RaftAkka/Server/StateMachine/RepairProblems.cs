@@ -5,10 +5,6 @@ namespace RaftAkka.Server.StateMachine;
 /// <summary>The steps of a state's repair, as problems in the server's status.</summary>
 internal static class RepairProblems
 {
-    public const string WaitsForUpgrade =
-        "Its repair waits until every member runs a release after 0.2.0. Upgrade them, or run "
-        + "'raftakka repair'.";
-
     public const string WaitsForLeader =
         "Its repair waits for the leader's snapshot. A leader sends one if it has healing on, an undisputed "
         + "state and a healthy majority, to one server at a time. Without such a majority, run "

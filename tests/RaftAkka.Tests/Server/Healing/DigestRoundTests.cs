@@ -75,15 +75,11 @@ public sealed class DigestRoundTests
     }
 
     [Fact]
-    public void Followers_of_an_older_or_unknown_release_are_not_asked()
+    public void A_follower_that_has_not_reported_is_not_asked()
     {
-        _leader.Hears(Ann, report => report with { Release = ReleaseLevel.V011 });
-
         _round.Pursue();
 
-        Assert.Equal(Digest.None("it runs an older release"), _round.Digests[Ann]);
         Assert.Equal(Digest.NotNow("it is catching up"), _round.Digests[Bea]);
-        Assert.Empty(_sam.SentTo(Ann));
         Assert.Empty(_sam.SentTo(Bea));
     }
 

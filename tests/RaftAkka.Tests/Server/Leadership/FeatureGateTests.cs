@@ -83,34 +83,6 @@ public sealed class FeatureGateTests : ServerStory
     }
 
     [Fact]
-    public void The_leader_publishes_the_lowest_release_until_that_member_is_upgraded()
-    {
-        LeadsInHarmony(term: 5);
-
-        Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.V011 });
-        Assert.Equal(ReleaseLevel.V011, PublishedRelease());
-
-        Bea.Accepts(term: 5, matched: 1);
-        Assert.Equal(ReleaseLevel.Current, PublishedRelease());
-    }
-
-    [Fact]
-    public void A_new_leader_knows_the_release_of_a_dead_member_from_the_leader_before()
-    {
-        Follows(term: 4);
-        Ann.Says(new AppendEntries(Ann.Header(4), Id(0, 0), LogSlice.Empty, default, default)
-        {
-            SharedRelease = ReleaseLevel.V011,
-        });
-        Ann.Hears<AppendAccepted>();
-        WinsTerm(5);
-
-        Ann.Accepts(term: 5, matched: 0);
-
-        Assert.Equal(ReleaseLevel.V011, PublishedRelease());
-    }
-
-    [Fact]
     public void Both_levels_cross_the_wire()
     {
         var append = new AppendEntries(Ann.Header(4), Id(0, 0), LogSlice.Empty, default, default);
@@ -122,10 +94,69 @@ public sealed class FeatureGateTests : ServerStory
         Assert.Equal(accepted, AppendCodec.DecodeAccepted(AppendCodec.Encode(accepted), new HeaderCache()));
     }
 
-    private ReleaseLevel PublishedRelease()
+    [Fact]
+    public void A_silent_member_of_a_journal_holds_up_only_the_levels_after_the_oldest_supported_one()
     {
-        Wait(200);
-        return Ann.HearsAll().OfType<AppendEntries>().Last().SharedRelease;
+        Features = new MachineFeatures(new Journal());
+        Leads(term: 5);
+        ForBeats(11, () => Reports(Ann, level: 3));
+        Machine.Says(new Applied(At(1)));
+
+        Proposes(3);
+        Assert.Contains("bea does not answer", Cora.Hears<ProposalRefused>().Facts, StringComparison.Ordinal);
+
+        Proposes(2);
+        Assert.Single(Disk.Takes().Entries);
+
+        // No server changes the layout of its files on that assumption.
+        Assert.Equal(0, Ann.HearsAll().OfType<AppendEntries>().Last().SharedLevel);
+    }
+
+    [Fact]
+    public void A_member_of_a_journal_with_a_lower_level_is_logged_once_and_still_counts()
+    {
+        Features = new MachineFeatures(new Journal());
+        LeadsInHarmony(term: 5);
+
+        DropsWithOneWarning("bea runs a release before 0.8.0", () =>
+        {
+            Reports(Ann, level: 2);
+            Reports(Bea, level: 1);
+            Reports(Bea, level: 1);
+        });
+
+        Proposes(2);
+        Assert.Contains("bea has level 1", Cora.Hears<ProposalRefused>().Facts, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_follower_with_an_old_release_level_is_logged_once_with_the_way_out()
+    {
+        LeadsInHarmony(term: 5);
+        var accepted = new AppendAccepted(Bea.Header(5), At(1), default) { Release = (ReleaseLevel)4 };
+
+        DropsWithOneWarning(OldReleases.Advice, () =>
+        {
+            Ann.Says(new AppendAccepted(Ann.Header(5), At(1), default) { Release = ReleaseLevel.V080 });
+            Bea.Says(accepted);
+            Bea.Says(accepted);
+        });
+    }
+
+    [Fact]
+    public void A_leader_with_an_old_release_level_is_logged_once()
+    {
+        Follows(term: 4);
+        var append = new AppendEntries(Ann.Header(4), Id(0, 0), LogSlice.Empty, default, default)
+        {
+            SharedRelease = ReleaseLevel.Unknown,
+        };
+
+        DropsWithOneWarning("ann or one of its followers runs a release before 0.8.0", () =>
+        {
+            Ann.Says(append);
+            Ann.Says(append);
+        });
     }
 
     private static void Reports(Peer peer, byte level) =>
@@ -138,9 +169,22 @@ public sealed class FeatureGateTests : ServerStory
         Cora.Says(new Propose(1, EntryKind.Commands, batch.WithFeatureLevel(_machine.FeatureLevelOf)));
     }
 
-    private sealed class LevelInFirstByte : IStateMachine, IFeatureLevels
+    private sealed class Journal : LevelInFirstByte, IJournalEnd
     {
-        public byte FeatureLevelMax => 1;
+        public override byte FeatureLevelMax => 3;
+
+        public byte FeatureLevelMin => 2;
+
+        public byte FeatureLevelOfState => 0;
+
+        public long? LastOffset => 0;
+
+        public bool IsWritten => false;
+    }
+
+    private class LevelInFirstByte : IStateMachine, IFeatureLevels
+    {
+        public virtual byte FeatureLevelMax => 1;
 
         public byte FeatureLevelOf(ReadOnlySpan<byte> command) => command[0];
 

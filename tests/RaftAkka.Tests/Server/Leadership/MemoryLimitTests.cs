@@ -50,17 +50,6 @@ public sealed class MemoryLimitTests
     }
 
     [Fact]
-    public void There_is_no_limit_while_a_member_runs_a_release_without_one()
-    {
-        _sam.Server.View.SharedLevels = (ReleaseLevel.V011, 0);
-
-        NewLimit().Beat();
-
-        Assert.Equal(0, _sam.Server.Capacity.Smallest);
-        _sam.Self.HearsNothing();
-    }
-
-    [Fact]
     public void The_limit_is_written_once_and_only_when_the_state_has_a_quarter_of_it()
     {
         var limit = NewLimit();

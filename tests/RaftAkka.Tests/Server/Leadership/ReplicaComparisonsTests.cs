@@ -6,7 +6,7 @@ namespace RaftAkka.Tests.Server.Leadership;
 public sealed class ReplicaComparisonsTests : ServerStory
 {
     [Fact]
-    public void A_comparison_reaches_neither_the_log_nor_a_follower_of_an_older_release()
+    public void A_comparison_does_not_reach_the_log()
     {
         Leads(term: 5);
         ForgetAllThatWasSaid();
@@ -14,11 +14,9 @@ public sealed class ReplicaComparisonsTests : ServerStory
         Every(Milliseconds(50), times: 20, () =>
         {
             Ann.Says(new AppendAccepted(Ann.Header(5), At(1), default) { Replica = ReplicaState.Restored });
-            Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.V011 });
         });
 
         Assert.Contains(Ann.HearsAll(), message => message is AskDigest { Index.Value: 1 });
-        Assert.All(Bea.HearsAll(), message => Assert.IsType<AppendEntries>(message));
         Disk.HearsNothing();
     }
 }

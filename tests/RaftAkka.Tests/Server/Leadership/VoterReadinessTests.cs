@@ -74,17 +74,6 @@ public sealed class VoterReadinessTests : ServerStory
         Assert.False(IsToldToCampaign(Bea));
     }
 
-    [Fact]
-    public void A_voter_whose_release_reports_no_applied_index_takes_over_with_the_whole_log()
-    {
-        LeadsWithLongLog();
-        Bea.Says(new AppendAccepted(Bea.Header(5), At(Last), ReadRound.None) { Release = ReleaseLevel.V010 });
-
-        AsksForTransfer(Bea);
-
-        Assert.True(IsToldToCampaign(Bea));
-    }
-
     [Theory, InlineData(60, false), InlineData(20, true)]
     public void A_stopping_leader_takes_the_voter_with_the_shortest_replay(int annApplied, bool takesBea)
     {

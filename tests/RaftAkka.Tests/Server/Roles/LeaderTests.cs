@@ -324,24 +324,6 @@ public sealed class LeaderTests : ServerStory
     }
 
     [Fact]
-    public void A_follower_that_rejects_entries_may_have_restarted_with_an_older_release()
-    {
-        LeadsInHarmony(term: 5);
-        Bea.Says(new AppendAccepted(Bea.Header(5), At(1), ReadRound.None) { Release = ReleaseLevel.V020 });
-        Wait(50);
-        Cora.Proposes(batch: 1);
-
-        Ann.Rejects(term: 5, Id(2, 5), Id(2, 0));
-        Bea.Accepts(term: 5, matched: 1);
-        Wait(50);
-        Assert.Equal(ReleaseLevel.V020, Status().SharedRelease);
-
-        Ann.Accepts(term: 5, matched: 1);
-        Wait(50);
-        Assert.Equal(ReleaseLevel.Current, Status().SharedRelease);
-    }
-
-    [Fact]
     public void The_answer_of_a_server_that_an_uncommitted_entry_removes_does_not_count()
     {
         FollowsAnn(term: 4, servers: 4);

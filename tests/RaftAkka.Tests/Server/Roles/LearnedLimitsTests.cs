@@ -14,7 +14,7 @@ public sealed class LearnedLimitsTests
         _follower = new RoleFixture(_sam, Disk.Opened(5, vote: null, LogSlice.Empty, cached: 0));
         var ann = _sam.Server.Header with { Sender = ServerFixture.Ann };
         _beat = new AppendEntries(ann, EntryId.Zero, LogSlice.Empty, LogIndex.Zero, ReadRound.None);
-        _follower.Role.Receive(_beat with { MemoryLimit = 900, SharedRelease = ReleaseLevel.V020 });
+        _follower.Role.Receive(_beat with { MemoryLimit = 900, SharedLevel = 3 });
     }
 
     [Fact]
@@ -23,14 +23,6 @@ public sealed class LearnedLimitsTests
         _follower.Role.Receive(_beat with { IsAnnouncement = true });
 
         Assert.Equal(900, _sam.Server.Capacity.Smallest);
-        Assert.Equal(ReleaseLevel.V020, _sam.Server.View.SharedLevels.Release);
-    }
-
-    [Fact]
-    public void A_leader_that_does_not_know_the_oldest_release_leaves_it_as_it_was()
-    {
-        _follower.Role.Receive(_beat with { SharedRelease = ReleaseLevel.Unknown });
-
-        Assert.Equal(ReleaseLevel.V020, _sam.Server.View.SharedLevels.Release);
+        Assert.Equal(3, _sam.Server.View.SharedLevel);
     }
 }
