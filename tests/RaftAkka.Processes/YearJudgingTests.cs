@@ -45,10 +45,10 @@ public sealed class YearJudgingTests
     }
 
     [Theory]
-    [InlineData("kill-one", 8)]
-    [InlineData("kill-one typed-events change-event", 3)]
+    [InlineData("kill-one", 6)]
+    [InlineData("kill-one change-view change-state", 3)]
     [InlineData("upgrade change-view", null)]
-    [InlineData("erase-customer add-entity", null)]
+    [InlineData("erase-customer upgrade", null)]
     [InlineData("holiday", null)]
     [Needs(Need.RealTime | Need.Processes)]
     public void Chosen_steps_begin_with_the_release_that_they_need(string names, int? release) =>
@@ -131,10 +131,10 @@ public sealed class YearJudgingTests
         });
 
     [Fact]
-    public void A_view_has_exactly_the_rows_of_the_entities()
+    public void A_view_has_exactly_the_rows_of_the_aggregates()
     {
         AssertFault("lacks the order o2", Shop(Paid, Open) with { Views = Shop(Paid, null).Views });
-        AssertFault("but the entity shows", Shop(Paid, Open) with { Views = Shop(Paid, Paid).Views });
+        AssertFault("but the aggregate shows", Shop(Paid, Open) with { Views = Shop(Paid, Paid).Views });
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class YearJudgingTests
 
     private static string[] NamesOf(YearPlan plan) => [.. plan.Steps.Select(step => step.Name)];
 
-    // A shop whose parts all agree with these entities.
+    // A shop whose parts all agree with these aggregates.
     private static ShopState Shop(SeenOrder first, SeenOrder? second)
     {
         Dictionary<string, SeenOrder> orders = new() { ["o1"] = first };
