@@ -24,7 +24,7 @@ build() {
   mv -T "$unfinished" "$2" 2>/dev/null || rm -r "$unfinished"   # Another run was faster.
 }
 
-old=${1:-4fad736b}
+old=${1:-513d23fc}
 if [ ! -f "$old" ]; then
   if ! commit=$(git -C "$root" rev-parse --quiet --verify "$old^{commit}" 2>/dev/null); then
     echo "The upgrade is not checked: git lacks the commit $old. It needs a clone with the whole history." >&2
@@ -69,7 +69,6 @@ installs() {
 restart() { stop "$1"; start "$1" "$2"; ready "$1"; }
 
 shows() { { raftakka status || true; } | grep "$1"; }
-waits_for_upgrade() { raftakka transfer n3 && shows "n2 is not known to run 0.3.0 or later; upgrade it"; }
 
 # loads COMMAND...: starts the old client's writes. The command shows whether they arrive.
 # On a busy machine, bench can give up on its first look at the cluster.
@@ -134,22 +133,15 @@ restart 3 "$new"
 leads 3;              ok "all servers are upgraded"
 installs 2 "$old" 3;  ok "a server still goes back, because nobody has used a new feature"
 
-# A repair ends the way back, so it comes last. n1 and n3 are upgraded, and n2 is not.
+# n1 and n3 are upgraded, and n2 is not.
 stop 1
 segments=("$work"/n1/*.seg)
 printf 'damage' | dd of="${segments[-1]}" bs=1 seek=100 conv=notrunc status=none
 start 1 "$new"
-if [[ $("$old" --version) =~ (^|\ )0\.[12]\. ]]; then   # These releases cannot take part in a repair.
-  eventually waits_for_upgrade
-  ! answers 1 /health/ready >/dev/null && answers 1 /health/live >/dev/null && [ ! -e "$work/n1/set-aside" ] ||
-    fail "a damaged server that waits is alive, not ready, and has its data"
-  ok "a damaged server waits while a member has the old version, and says why"
-  restart 2 "$new"
-fi
 eventually shows n1.gen2
 eventually shows "failures tolerated: 1"
 ready 1 || fail "the repair after the upgrade"
-ok "it heals when all members can take part"
+ok "a damaged server heals beside one of the old version"
 
 check_writes
 
