@@ -58,7 +58,6 @@ public sealed class RaftJournal : AsyncWriteJournal
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        ActorHistory.Current?.Writer = _writer;
         _connection.SharedPrefixes.OnRecovery(persistenceId, ActorHistory.Current?.Actor);
         var highest = await _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken)
             .ConfigureAwait(false);

@@ -119,13 +119,14 @@ public sealed class RaftPersistence : IExtension
         string persistenceId, NamedRecipient? named, string journalPluginId, CancellationToken token)
     {
         var connection = JournalConnection.Of(_system, journalPluginId);
-        return connection.Erases.RunForCallerAsync(persistenceId, () => connection.Erases.RunLocalEraseAsync(
-            persistenceId, () => EraseAndRestartAsync(connection, persistenceId, named, token)));
+        return connection.Erases.RunForCallerAsync(
+            persistenceId, () => EraseAndRestartAsync(connection, persistenceId, named, token));
     }
 
     private async Task<bool> EraseAndRestartAsync(
         JournalConnection connection, string persistenceId, NamedRecipient? named, CancellationToken token)
     {
+        ArgumentNullException.ThrowIfNull(persistenceId);
         var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
         var reminders = new ErasedReminders(connection.Client, id)
         {

@@ -60,11 +60,7 @@ public sealed class RaftSnapshotStore : SnapshotStore
         if (message is LoadSnapshot && _connection.HeldRecoveries?.TryHold(Self, message, Sender) == true)
             return true;
 
-        return ActorHistory.Receive(message, Sender, () =>
-        {
-            if (message is LoadSnapshot) SnapshotStoreLink.OnLoad(Sender, _snapshots, ActorHistory.Current!);
-            return base.AroundReceive(receive, message);
-        });
+        return ActorHistory.Receive(message, Sender, () => base.AroundReceive(receive, message));
     }
 
     /// <inheritdoc/>

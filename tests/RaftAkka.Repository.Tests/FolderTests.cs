@@ -31,7 +31,7 @@ public sealed partial class FolderTests
             . Reporting Entities Aggregates.Sharding Aggregates.Routing Aggregates.Delivering
             Aggregates.Calling Aggregates.Copies Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis
             Aggregates.Overload Aggregates.Requests Aggregates.Values Aggregates Lifetime Formation HandOver
-            Groups Projections Reminders Erasing ValueChecks Capturing Rollout AkkaInternals
+            Groups Projections Reminders Erasing ValueChecks Rollout AkkaInternals
             """,
         ["RaftAkka.AspNetCore"] = ".",
         ["RaftAkka.Coordination"] = ". Store",

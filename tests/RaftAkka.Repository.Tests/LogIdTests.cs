@@ -22,7 +22,7 @@ public sealed partial class LogIdTests
         | `raftakka node` | standard error; `--log-format json` adds the event's id and name |
         | `AddRaft`, `WithRaft`, and their clients | your `ILogger`, with event ids, in categories that begin with `RaftAkka` |
         | `WithRaftInSharedSystem`, `WithRaftClientInSharedSystem` | the loggers of your actor system |
-        | aggregates, entities, reminders, projections, views and leases | the same; `RaftLogger` adds their event ids |
+        | aggregates, reminders, projections, views and leases | the same; `RaftLogger` adds their event ids |
 
         `--log-level` sets how much a server process logs. SIGUSR1 switches a running server to `debug`, and the next one switches back.
         Under systemd, each line has its priority, so `journalctl -p warning` works.

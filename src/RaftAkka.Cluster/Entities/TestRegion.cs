@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Persistence;
 using RaftAkka.Cluster.Reminders;
 
 namespace RaftAkka.Cluster.Entities;
@@ -137,7 +138,7 @@ public static class TestRegion
         {
             var props = create(id);
             var hasOwnMailbox = props.Deploy.Mailbox != Deploy.NoMailboxGiven;
-            return props.Type.IsAssignableTo(typeof(PersistentEntityBase)) && !hasOwnMailbox
+            return props.Type.IsAssignableTo(typeof(Eventsourced)) && !hasOwnMailbox
                 ? props.WithMailbox(Mailbox)
                 : props;
         }

@@ -1,5 +1,5 @@
-using RaftAkka.Cluster.Capturing;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
@@ -11,33 +11,23 @@ namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
 /// Encodes each effect of one event when the handler asks for it. So the first effect beyond the limit of
-/// bytes throws, before the handler has filled the heap with more. An emitted event that the handler has
-/// filled since is encoded again at the end.
+/// bytes throws, before the handler has filled the heap with more. Later changes of an event are not stored.
 /// </summary>
 internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
 {
     private const int AddOverheadBytes = 24;
 
     private readonly List<ProjectionEffect> _effects = [];
-    private readonly List<(byte[] Name, Capture Event)> _emitted = [];
-    private CapturedObjects? _objects;
     private List<byte[]>? _reminderEdits;
-    private ArgumentException? _hugeEvent;
     private int _bytes;
 
     public void Emit(string id, object emitted)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         plan.OnEmit?.Invoke(id);
-        var time = plan.Clock.GetUtcNow();
-        _objects ??= new CapturedObjects(plan.ChangeWarnings);
-        var capture = _objects.Add(emitted, id, () => Encode(id, emitted, time));
-
-        // Filling the event may cure another failure, but not this one.
-        if (_hugeEvent is not null) throw _hugeEvent;
-
-        Reserve(SizeOf(name, capture.BytesAtCall ?? []));
-        _emitted.Add((name, capture));
+        var bytes = Encode(id, emitted);
+        Reserve(SizeOf(name, bytes));
+        _effects.Add(new EmitEvent(name, bytes));
     }
 
     public void Add(string key, decimal amount)
@@ -59,13 +49,6 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     /// <returns>Null if the event has no effects.</returns>
     public HandledEvent? Finish()
     {
-        foreach (var (name, capture) in _emitted)
-        {
-            var bytes = _objects!.Finish(capture);
-            Reserve(SizeOf(name, bytes) - SizeOf(name, capture.BytesAtCall ?? []));
-            _effects.Add(new EmitEvent(name, bytes));
-        }
-
         if (_reminderEdits is null)
             return _effects.Count == 0 ? null : new HandledEvent(handled, _effects, _bytes, ReminderEdits: 0);
 
@@ -82,31 +65,20 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
 
     private static int WithLength(byte[] field) => field.Length + 1 + (int.Log2(field.Length) / 7);
 
-    private byte[] Encode(string id, object emitted, DateTimeOffset time)
+    private byte[] Encode(string id, object emitted)
     {
         var adapter = plan.Adapters.Get(emitted.GetType());
         var payload = adapter.ToJournal(emitted);
         if (HugePayloads.PlainLengthOf(payload, plan.Payloads) is { } length)
-        {
-            _hugeEvent = new ArgumentException(
+            throw new ArgumentException(
                 $"The event for \"{MessageText.Line(id)}\" has a length of {length}; the limit is "
                 + $"{JournalLimits.WriteBytesMax} bytes. Nothing was stored. Emit a smaller one.");
-            throw _hugeEvent;
-        }
 
+        // The servers give the event its number.
+        var stored = PersistentEvents.Create(payload, 1, id, adapter.Manifest(emitted), plan.Writer);
         using var value = new Packer();
-        try
-        {
-            // The servers give the event its number.
-            new EventEncoder(plan.Payloads, () => time).Write(value, [PersistentEvents.Create(
-                payload, 1, id, adapter.Manifest(emitted), plan.Writer)]);
-            return value.ToArray();
-        }
-        catch (ArgumentException e)
-        {
-            if (HugePayloads.IsHuge(payload, plan.Payloads)) _hugeEvent = e;
-            throw;
-        }
+        new EventEncoder(plan.Payloads, plan.Clock.GetUtcNow).Write(value, [stored]);
+        return value.ToArray();
     }
 
     private void Reserve(int bytes)

@@ -62,9 +62,7 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
 
     /// <summary>
     /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>.
-    /// Complete the event first, because a later change logs a warning. If the handler only fills it, by
-    /// setting members that were null, zero or empty and by adding to collections, its last state is stored.
-    /// After any other change, or one between two calls with that object, the state at the call is stored.
+    /// The call serializes the event, so a later change of the object is not stored.
     /// </summary>
     public void Emit(string persistenceId, object @event)
     {
@@ -86,9 +84,8 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     }
 
     /// <summary>
-    /// Schedules or cancels a reminder. The reminders must be in the projection's journal, and all its
-    /// servers need 0.4.0. An erase of the handled event's id removes what this has scheduled. The call
-    /// serializes the message.
+    /// Schedules or cancels a reminder. The reminders must be in the projection's journal. An erase of the
+    /// handled event's id removes what this has scheduled. The call serializes the message.
     /// </summary>
     public void ChangeReminder(ReminderChange change)
     {

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Event;
 using Akka.Persistence.Journal;
-using RaftAkka.Cluster.Capturing;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Handling;
@@ -30,8 +29,6 @@ internal sealed record ProjectionPlan(
     /// <summary>The writer of the events that it emits.</summary>
     public string Writer { get; } =
         Encoding.UTF8.GetString(ProjectionRecord.WriterOf(ProjectionClient.KeyOf(Name)));
-
-    public ChangeWarnings ChangeWarnings { get; } = new($"An event of the projection {Name}", Log);
 
     public override int? AttemptsMax => Options.OnFailure == ProjectionFailure.Skip ? Options.Attempts : null;
 

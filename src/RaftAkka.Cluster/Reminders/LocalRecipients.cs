@@ -91,10 +91,6 @@ internal sealed class LocalRecipients(
             await running.Delivery.DrainAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>Repeats a delivery without a new attempt, if this node still has its recipient.</summary>
-    public void SendAgain(Reminder reminder) =>
-        (FindDelivery(reminder.Stored.Queue) as ReminderDelivery)?.SendAgain(reminder);
-
     /// <summary>Null unless this node delivers a queue now.</summary>
     public ClaimLoop? FindDelivery(string queue)
     {

@@ -39,8 +39,7 @@ public sealed class RaftReminders : IExtension
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
         Entities = new LocalEntities(system, this, journal);
         connection.AskEntity = EntityIdRelay.Start(system, Entities);
-        Work = new ReminderWork(Store, Recipients);
-        runtime.Register<IReminderWork>(Work);
+        runtime.Register<IReminderWork>(new ReminderWork(Store, Recipients));
         runtime.OnStop(StopSteps.StopReminders, Stop);
         runtime.OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
         _ = Recipients.RunAsync();
@@ -62,8 +61,6 @@ public sealed class RaftReminders : IExtension
     internal LocalEntities Entities { get; }
 
     internal ReminderMonitor Monitor { get; }
-
-    internal ReminderWork Work { get; }
 
     /// <summary>Starts the reminders of an actor system, and its journal, unless they run.</summary>
     /// <exception cref="RaftConfigurationException">
@@ -174,9 +171,8 @@ public sealed class RaftReminders : IExtension
         Recipient recipient, string keyPrefix, CancellationToken token) =>
         Store.ListAsync(Named(recipient, keyPrefix), 1, token).FirstOrDefaultAsync(token);
 
-    internal ReminderEdits NewEdits() => new(Store, Recipients, Settings);
-
-    internal byte[] Encode(IEnumerable<ReminderChange> changes) => NewEdits().Take(changes).Encode();
+    internal byte[] Encode(IEnumerable<ReminderChange> changes) =>
+        new ReminderEdits(Store, Recipients, Settings).Encode(changes);
 
     private static StoredReminder Named(Recipient recipient, string key) =>
         ReminderEdits.TargetOf(ReminderChange.Cancel(recipient, key));

@@ -23,9 +23,6 @@ public sealed class ReminderChange
 
     internal StoredReminder Target { get; private init; }
 
-    /// <summary>Whether the application has given it to a write.</summary>
-    internal bool IsUsed { get; set; }
-
     /// <summary>The <c>Now</c> of the aggregate's handler that has made it; null for other senders.</summary>
     internal DateTimeOffset? HandlerTime { get; set; }
 
@@ -68,8 +65,7 @@ public sealed class ReminderChange
         new(recipient, key, message) { Due = due, Interval = interval };
 
     /// <summary>
-    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is. All
-    /// servers need 0.4.0.
+    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is.
     /// </summary>
     /// <inheritdoc cref="Schedule(Recipient, string, object, TimeSpan, TimeSpan?)" path="/param"/>
     public static ReminderChange ScheduleUnlessExists(
@@ -82,8 +78,7 @@ public sealed class ReminderChange
         };
 
     /// <summary>
-    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is. All
-    /// servers need 0.4.0.
+    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is.
     /// </summary>
     /// <inheritdoc cref="Schedule(Recipient, string, object, DateTimeOffset, TimeSpan?)" path="/param"/>
     public static ReminderChange ScheduleUnlessExists(
@@ -111,8 +106,4 @@ public sealed class ReminderChange
             Target = new(stored.Recipient, stored.Key) { Token = stored.Token, Due = stored.Due },
         };
     }
-
-    internal ReminderChange WithMessage(object message) => ReferenceEquals(message, Message)
-        ? this
-        : new(Recipient, Key, message) { Action = Action, Due = Due, Delay = Delay, Interval = Interval };
 }

@@ -20,9 +20,6 @@ internal sealed class ReminderDelivery(
 {
     private ReminderBrake Brake => field ??= new(Queue, Store, Settings);
 
-    /// <summary>Repeats a delivery without a new attempt.</summary>
-    public void SendAgain(Reminder reminder) => send(reminder);
-
     protected override Task<bool> IsPausedAsync(CancellationToken token) => Brake.IsOnAsync(token);
 
     protected override async Task<int> SendAsync(RemindersClaimed claim, CancellationToken token)

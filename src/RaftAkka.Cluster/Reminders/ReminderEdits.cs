@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using RaftAkka.Cluster.Capturing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 
@@ -11,10 +10,7 @@ internal sealed class ReminderEdits(
 {
     private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
 
-    private readonly List<(ReminderChange Change, Capture? Message)> _changes = [];
-    private readonly CapturedObjects _messages = new(store.ChangeWarnings);
     private readonly Dictionary<string, EntityRoute?> _routes = new(StringComparer.Ordinal);
-    private int _messageBytes;
 
     /// <summary>The reminder that a change is about.</summary>
     /// <exception cref="ArgumentException">A name is invalid.</exception>
@@ -25,53 +21,34 @@ internal sealed class ReminderEdits(
         return change.Target;
     }
 
-    /// <summary>Takes changes, but none after the first that exceeds the limits of a call.</summary>
-    public ReminderEdits Take(IEnumerable<ReminderChange> changes)
+    /// <summary>Serializes each message before it takes the next change, and stops at the limits.</summary>
+    public byte[] Encode(IEnumerable<ReminderChange> changes)
     {
+        var edits = new List<ReminderEdit>();
+        var messageBytes = 0;
         foreach (var change in changes)
         {
             ArgumentNullException.ThrowIfNull(change, nameof(changes));
-            change.IsUsed = true;
-            if (_changes.Count == JournalLimits.ReminderEditsMax) throw TooMany(_changes.Count + 1);
+            if (edits.Count == JournalLimits.ReminderEditsMax) throw TooMany(edits.Count + 1);
 
             var target = TargetOf(change);
-            var message = change.Message is { } value
-                ? _messages.Add(value, target.Recipient, () => store.WriteMessage(target, value))
-                : null;
-
-            // Filling the message may cure another failure, but not its size.
-            if (message?.Failure is { SourceException: ArgumentException } tooLarge) tooLarge.Throw();
-
-            _changes.Add((change, message));
-            _messageBytes += message?.BytesAtCall?.Length ?? 0;
-            if (_messageBytes > JournalLimits.WriteBytesMax) throw TooMany(_changes.Count);
+            var edit = change.Message is { } message
+                ? ScheduleOf(change, store.WriteMessage(target, message))
+                : new ReminderEdit(change.Action, target);
+            edits.Add(edit);
+            messageBytes += edit.Reminder.Message.Length;
+            if (messageBytes > JournalLimits.WriteBytesMax) throw TooMany(edits.Count);
         }
 
-        return this;
-    }
-
-    /// <summary>Puts an acknowledgement before the changes, which may replace its reminder.</summary>
-    public void AcknowledgeFirst(Reminder reminder)
-    {
-        if (_changes.Count == JournalLimits.ReminderEditsMax) throw TooMany(_changes.Count + 1);
-
-        _changes.Insert(0, (ReminderChange.Acknowledge(reminder), null));
-    }
-
-    /// <summary>Call it when the application has finished with the messages.</summary>
-    public byte[] Encode()
-    {
-        var bytes = ReminderEdit.Encode(_changes.Select(one => one.Message is null
-            ? new ReminderEdit(one.Change.Action, one.Change.Target)
-            : ScheduleOf(one.Change, one.Message)));
-        return bytes.Length <= JournalLimits.WriteBytesMax ? bytes : throw TooMany(_changes.Count);
+        var bytes = ReminderEdit.Encode(edits);
+        return bytes.Length <= JournalLimits.WriteBytesMax ? bytes : throw TooMany(edits.Count);
     }
 
     private static ArgumentException TooMany(int count) => new(
         $"Too many reminders: the first {count} changes exceed the limit of one call, which is "
         + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
 
-    private ReminderEdit ScheduleOf(ReminderChange change, Capture message)
+    private ReminderEdit ScheduleOf(ReminderChange change, byte[] message)
     {
         var target = change.Target;
         var now = store.Now;
@@ -84,7 +61,7 @@ internal sealed class ReminderEdits(
             Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
             Due = due.Ticks,
             Interval = change.Interval?.Ticks ?? 0,
-            Message = _messages.Finish(message),
+            Message = message,
         };
         CheckRoute(reminder);
 

@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Event;
-using RaftAkka.Cluster.Capturing;
+using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
@@ -30,8 +30,6 @@ internal sealed class ReminderStore(
 
     /// <summary>The time that a test has set; null outside tests.</summary>
     public Func<DateTimeOffset?> TestTime { get; init; } = () => null;
-
-    public ChangeWarnings ChangeWarnings { get; } = new("The message of a reminder", log);
 
     public JournalClock JournalClock => LazyInitializer.EnsureInitialized(ref field, () => new(Clock));
 

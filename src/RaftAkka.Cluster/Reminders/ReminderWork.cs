@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Reminders;
 
@@ -7,9 +6,6 @@ namespace RaftAkka.Cluster.Reminders;
 /// <summary>Lets the test kit drive a node's reminders.</summary>
 internal sealed class ReminderWork(ReminderStore store, LocalRecipients recipients) : IReminderWork
 {
-    // The attempt in which each reminder has last failed.
-    private readonly ConcurrentDictionary<Guid, int> _failedAtEntities = new();
-
     public async Task DeliverAsync(CancellationToken token)
     {
         await store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
@@ -41,16 +37,7 @@ internal sealed class ReminderWork(ReminderStore store, LocalRecipients recipien
         return first;
     }
 
-    /// <summary>
-    /// Call it when an entity's handler has thrown, with the reminder as the entity has read it.
-    /// </summary>
-    public void OnEntityFailed(Reminder reminder)
-    {
-        if (store.HasTestClock) _failedAtEntities[reminder.Id] = reminder.Attempts;
-    }
-
     private async Task<bool> AwaitsRetryAsync(Reminder reminder) => reminder.Attempts > 0
-        && (_failedAtEntities.GetValueOrDefault(reminder.Id) == reminder.Attempts
-            || (recipients.FindDelivery(reminder.Stored.Queue) is { } delivery
-                && await delivery.AwaitsRetryAsync(reminder.Stored).ConfigureAwait(false)));
+        && recipients.FindDelivery(reminder.Stored.Queue) is { } delivery
+        && await delivery.AwaitsRetryAsync(reminder.Stored).ConfigureAwait(false);
 }

@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Akka.Serialization;
-using RaftAkka.Cluster.Capturing;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.ValueChecks;
@@ -18,9 +17,9 @@ internal static class IgnoredMembers
     public static bool HasIgnoredParts(Type command) => MembersOf(command) is not []
         || ShapeCatalog.Foreign.Of(command).Parts.Any(part => MembersOf(part.Type) is not []);
 
-    /// <summary>Whether an attribute tells Json.NET to ignore it.</summary>
-    public static bool IsMarked(ICustomAttributeProvider? member) =>
-        member is not null && member.GetCustomAttributes(inherit: true).Any(mark => mark
+    // Whether an attribute tells Json.NET to ignore it.
+    private static bool IsMarked(MemberInfo member) =>
+        member.GetCustomAttributes(inherit: true).Any(mark => mark
             is Newtonsoft.Json.JsonIgnoreAttribute or NonSerializedAttribute or IgnoreDataMemberAttribute);
 
     private static MemberInfo[] MembersOf(Type type) => ByType.GetOrAdd(type, static one =>

@@ -12,8 +12,8 @@ namespace RaftAkka.Cluster.ValueChecks;
 /// attributes that may rename or hide them, its subtypes, and the same for each type within it.
 /// </summary>
 /// <remarks>
-/// A needless difference costs each entity one replay, and a missed one gives a wrong state. So this leaves
-/// out only what cannot matter, and the insides of .NET and Akka, which change with their versions.
+/// A needless difference costs each id one replay, and a missed one gives a wrong state. So this leaves out
+/// only what cannot matter, and the insides of .NET and Akka, which change with their versions.
 /// </remarks>
 internal static class StateShape
 {

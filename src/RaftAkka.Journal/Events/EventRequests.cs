@@ -15,6 +15,7 @@ internal record WriteEvents(ReadOnlyMemory<byte> Id, long Known, ReadOnlyMemory<
     public long Required { get; init; }
 
     /// <summary>The id of the command that has caused the events. A second write with it fails.</summary>
+    /// <remarks>Only the entities of releases 0.6.0 to 0.8.0 send one.</remarks>
     public ReadOnlyMemory<byte>? CommandId { get; init; }
 }
 

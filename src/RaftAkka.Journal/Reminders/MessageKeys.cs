@@ -8,10 +8,10 @@ internal static class MessageKeys
 {
     public const string Prefix = "$from/";
 
-    public static string OfEntity(string sender, long sequenceNr, long count) =>
-        $"{Prefix}{Uri.EscapeDataString(sender)}/{sequenceNr:x16}.{count:x16}";
-
-    /// <summary>The letter sorts it after the messages of an entity that it has taken over.</summary>
+    /// <summary>
+    /// The letter sorts it after the messages that an entity of 0.8.0 or before has left under the same id.
+    /// Their position is two hexadecimal numbers of 16 digits, with a dot between them.
+    /// </summary>
     public static string OfAggregate(string sender, long revision, int index) =>
         $"{Prefix}{Uri.EscapeDataString(sender)}/r{revision:x16}.{index:x4}";
 

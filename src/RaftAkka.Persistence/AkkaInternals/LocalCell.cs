@@ -36,8 +36,6 @@ internal readonly record struct LocalCell
     public static LocalCell? Of(IActorRef? actor) =>
         actor is ActorRefWithCell { Underlying: ActorCell cell } ? new LocalCell(cell) : null;
 
-    public static LocalCell OfContext(IActorContext context) => new((ActorCell)context);
-
     /// <summary>Lets the actor handle a message now, ahead of its mailbox.</summary>
     public void Invoke(Envelope envelope) => _cell.Invoke(envelope);
 

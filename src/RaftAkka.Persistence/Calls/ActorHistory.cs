@@ -48,9 +48,6 @@ internal sealed class ActorHistory(string id)
         Asked,
 
         Newest,
-
-        /// <summary>It replays all events in place of the newest one, and checks that it gets all.</summary>
-        PassedOver,
     }
 
     public string Id => _id;
@@ -70,28 +67,8 @@ internal sealed class ActorHistory(string id)
     /// </summary>
     public bool IsFirstRecovery { get; private init; }
 
-    /// <summary>Whether the actor wants an <see cref="UnreadSnapshot"/> in place of its state.</summary>
-    public bool DeserializesSnapshot { get; set; }
-
-    /// <summary>Why the actor must not save a snapshot, or delete anything; null if it may.</summary>
-    public string? SnapshotRefusal { get; set; }
-
-    /// <summary>The number up to which its events may be deleted; null before the first page.</summary>
-    public long? DeletedTo { get; private set; }
-
-    /// <summary>What writes its events; null until it asks the journal for them.</summary>
-    public EventWriter? Writer { get; set; }
-
     /// <summary>Ends when the actor's mailbox has all messages of its latest replay.</summary>
     public Task Replay { get; set; } = Task.CompletedTask;
-
-    public LocalErase LocalErase { get; set; }
-
-    /// <summary>Runs on the actor's thread when one of its handlers calls the erase of its own id.</summary>
-    public Action? OnOwnErase { get; set; }
-
-    /// <summary>Whether its id is erased, and its restart has begun.</summary>
-    public bool AwaitsRestart { get; set; }
 
     /// <summary>The actor; null until it asks the journal for its events.</summary>
     public IActorRef? Actor { get; private set; }
@@ -209,12 +186,6 @@ internal sealed class ActorHistory(string id)
         if (_load == SnapshotLoad.Asked) _load = SnapshotLoad.Newest;
     }
 
-    /// <summary>Call when the actor replays all events although it has loaded a snapshot.</summary>
-    public void OnPassedOver()
-    {
-        if (_load == SnapshotLoad.Newest) _load = SnapshotLoad.PassedOver;
-    }
-
     /// <summary>Call with each snapshot that the actor loads, or tries to save.</summary>
     public void OnSnapshot(long ticks) => SnapshotTicks = Math.Max(SnapshotTicks, ticks);
 
@@ -223,7 +194,6 @@ internal sealed class ActorHistory(string id)
         lock (_changing)
         {
             if (_journal is null) (_journal, _offset, _highest) = (journal, page.LastOffset, page.Head);
-            DeletedTo = page.DeletedTo;
             if (page.Reached == _highest && page.LastPosition() is { } offset) _lastEventOffset = offset;
         }
     }
@@ -232,11 +202,6 @@ internal sealed class ActorHistory(string id)
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
     public async Task<JournalReply> ExecuteAsync(ActorCommand command, CancellationToken token)
     {
-        // An application that trims its history relies on the snapshots that the actor has not saved.
-        if (SnapshotRefusal is { } refusal && command is DeleteEvents or RemoveSnapshots)
-            throw new InvalidOperationException(refusal);
-        if (command is DeleteEvents delete) DeletedTo = Math.Max(DeletedTo ?? 0, delete.To);
-
         var stamped = command with { KnownOffset = Offset!.Value };
         if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
             await CheckSnapshotAsync().ConfigureAwait(false);
@@ -252,47 +217,18 @@ internal sealed class ActorHistory(string id)
     public async ValueTask<JournalReply> SettleAsync(
         ActorCommand sent, JournalReply reply, CancellationToken token)
     {
-        var isOutdated = await LearnAsync(sent, reply).ConfigureAwait(false);
-        return isOutdated ? await ExecuteAsync(sent, token).ConfigureAwait(false) : reply;
-    }
-
-    /// <summary>Reads the status of the actor's id. The actor must have an <see cref="Offset"/>.</summary>
-    public Task<IdStatus> ReadStatusAsync(byte[] commandIds, CancellationToken token) =>
-        _journal!.QueryAsync(new ReadIdStatus(_name, commandIds), token);
-
-    /// <summary>Moves the <see cref="Offset"/> behind an erase or a loss, as the next write would.</summary>
-    /// <returns>False if the actor knows of events that are lost.</returns>
-    public async Task<bool> TryRenewOffsetAsync(CancellationToken token)
-    {
-        // Only the reply to a command says what has survived. This one's range is empty.
-        var probe = new RemoveSnapshots(_name, new SnapshotRange(From: 1, To: 0)) { KnownOffset = Offset };
-        var reply = await _journal!.SendAsync(probe, this, token).ConfigureAwait(false);
-        try
-        {
-            await LearnAsync(probe, reply).ConfigureAwait(false);
-            return true;
-        }
-        catch (WriterConflictException)
-        {
-            return false;
-        }
-    }
-
-    // Returns whether the command was refused only for its offset.
-    private async ValueTask<bool> LearnAsync(ActorCommand sent, JournalReply reply)
-    {
         var offset = sent.KnownOffset!.Value;
         if (reply is HistoryLost lost) await RequireSameEventsAsync(offset, lost).ConfigureAwait(false);
         lock (_changing)
         {
             if (reply is Done) OnStored(sent);
-            if (reply is not HistoryChanged changed) return false;
+            if (reply is not HistoryChanged changed) return reply;
 
             // Unless another call of the actor has settled it meanwhile.
             if (_offset == offset) Accept(changed);
         }
 
-        return true;
+        return await ExecuteAsync(sent, token).ConfigureAwait(false);
     }
 
     // An actor that began in the lost time may know an id that was erased and begun anew. The events that

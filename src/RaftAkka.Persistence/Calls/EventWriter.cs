@@ -29,9 +29,6 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         await Task.WhenAll(deletes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Runs a call after the id's earlier writes. Later writes and recoveries wait for it.</summary>
-    public Task RunInTurnAsync(string id, Func<Task> call) => _writes.RunAsync(id, call);
-
     /// <summary>Writes on behalf of the actor whose message the plugin is handling.</summary>
     public Task<IImmutableList<Exception?>?> WriteAsync(
         IEnumerable<AtomicWrite> writes, CancellationToken token) =>
@@ -128,7 +125,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                     throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
 
                 if (reply is JournalRefusal refusal)
-                    rejections![command.Attached!.Index] = command.Attached.Explain(command.Id, refusal);
+                    rejections![command.Attached!.Index] = command.Attached.Explain(refusal);
                 else _stored.Set(command.Id, stored = command.Last);
             }
         }
@@ -163,16 +160,16 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             var (write, start) = (writes[index], events.Length);
             var all = (IImmutableList<IPersistentRepresentation>)write.Payload;
             var known = Math.Max(write.LowestSequenceNr, 1) - 1;
-            var attachments = WriteAttachments.Take(all[0]);
+            var reminders = WriteAttachments.Take(all[0]);
             try
             {
                 var name = Packer.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
                 encoder.Write(events, all);
-                var attached = attachments is null ? null : new Attached(attachments, index);
+                var attached = reminders is null ? null : new Attached(reminders, index);
                 attached?.RequireSpace(events.Length - start);
                 if (attached is not null) rejections ??= new Exception?[writes.Count];
 
-                // The servers may refuse reminders or a command id, and must then store the other writes.
+                // The servers may refuse reminders, and must then store the other writes.
                 var joins = write.PersistenceId == open.Id && known >= open.Last
                     && events.Length <= SharedBytesMax && (attached ?? open.Attached) is null;
                 if (start > 0 && !joins) Close(start);
@@ -196,7 +193,6 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             var request = open.Attached?.Edits is { } edits
                 ? new WriteWithReminders(open.Name, open.Known, bytes, edits)
                 : new WriteEvents(open.Name, open.Known, bytes);
-            if (open.Attached?.CommandId is { } commandId) request = request with { CommandId = commandId };
             commands.Add(new WriteCommand(open.Id, open.Last, request, open.Attached));
             var others = events.Written[length..];
             events.Clear().Raw(others);
@@ -206,22 +202,18 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     private readonly record struct WriteCommand(
         string Id, long Last, WriteEvents Request, Attached? Attached);
 
-    // The encoded attachments of one write, and that write's place in its call.
-    private sealed class Attached(WriteAttachments attachments, int index)
+    // The encoded reminders of one write, and that write's place in its call.
+    private sealed class Attached(EventWithReminders reminders, int index)
     {
         public int Index => index;
 
-        public byte[]? CommandId { get; } = attachments.Command?.TakeId();
+        public byte[] Edits { get; } = reminders.TakeEdits();
 
-        public byte[]? Edits { get; } = attachments.Reminders?.TakeEdits();
-
-        public Exception Explain(string id, JournalRefusal refusal) => refusal is CommandAlreadyStored
-            ? new CommandAlreadyStoredException(id)
-            : attachments.Reminders!.Explain(refusal);
+        public Exception Explain(JournalRefusal refusal) => reminders.Explain(refusal);
 
         public void RequireSpace(int eventBytes)
         {
-            if (Edits is not null && eventBytes + Edits.Length > JournalLimits.WriteBytesMax)
+            if (eventBytes + Edits.Length > JournalLimits.WriteBytesMax)
                 throw new ArgumentException(
                     $"The write has {eventBytes} bytes of events and {Edits.Length} of reminders; the limit "
                     + $"for both is {JournalLimits.WriteBytesMax}. Nothing of it was stored. Split it.");

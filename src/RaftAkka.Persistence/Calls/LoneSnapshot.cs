@@ -16,14 +16,6 @@ namespace RaftAkka.Persistence.Calls;
 /// <param name="number">The snapshot's sequence number.</param>
 internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, byte[] id, long number)
 {
-    /// <returns>Null if the id has had no event up to the snapshot's number.</returns>
-    public async Task<WriterConflict?> FindConflictAsync(CancellationToken token)
-    {
-        var page = await journal.QueryAsync(new ReadPage(Source.Id, id, 0, number), token)
-            .ConfigureAwait(false);
-        return page.DeletedTo > 0 || page.LastPosition() is not null ? new WriterConflict(page.Head) : null;
-    }
-
     /// <summary>Sends a write of the actor.</summary>
     public async Task<JournalReply> WriteAsync(WriteEvents write, CancellationToken token)
     {
@@ -47,6 +39,14 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
     /// <summary>Sends the last step of a new snapshot of the actor.</summary>
     public Task<JournalReply> SaveAsync(StoreSnapshot store, CancellationToken token) =>
         actor.ExecuteAsync(new StoreSnapshotAhead(store, known: 0), token);
+
+    // Returns null if the id has had no event up to the snapshot's number.
+    private async Task<WriterConflict?> FindConflictAsync(CancellationToken token)
+    {
+        var page = await journal.QueryAsync(new ReadPage(Source.Id, id, 0, number), token)
+            .ConfigureAwait(false);
+        return page.DeletedTo > 0 || page.LastPosition() is not null ? new WriterConflict(page.Head) : null;
+    }
 
     // Callers would take the failure of a read for an unknown outcome of the write.
     private static async Task<TAnswer> BeforeWriteAsync<TAnswer>(Task<TAnswer> read)

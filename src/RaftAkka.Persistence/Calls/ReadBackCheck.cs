@@ -20,11 +20,9 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
 {
     public const string Setting = SettingKeys.ReadBack;
 
-    public const string HowToTurnOff =
-        "set ReadBack to false in the options or the configuration's section, "
-        + $"or {Setting} = off in the journal's HOCON";
-
-    private const string WayOut = $"To store such values anyway, {HowToTurnOff}.";
+    private const string WayOut =
+        "To store such values anyway, set ReadBack to false in the options or the configuration's section, "
+        + $"or {Setting} = off in the journal's HOCON.";
 
     private readonly ReadBackBudget _budget = new(clock);
     private readonly JsonShapes _shapes = new();
@@ -96,7 +94,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
     }
 
     // A derived serializer may write other bytes.
-    public static NewtonSoftJsonSerializer? AsJson(Serializer serializer) =>
+    private static NewtonSoftJsonSerializer? AsJson(Serializer serializer) =>
         serializer.GetType() == typeof(NewtonSoftJsonSerializer)
             ? (NewtonSoftJsonSerializer)serializer
             : null;

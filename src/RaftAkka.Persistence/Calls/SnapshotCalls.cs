@@ -24,25 +24,15 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     public Task SaveAsync(SnapshotMetadata metadata, object? snapshot, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(metadata.SequenceNr);
-        var serialized = snapshot as SerializedSnapshot ?? Serialize(metadata.PersistenceId, snapshot);
-        using var fields = new Packer();
-        fields.Number(Format).Number(serialized.Label.PackWith(metadata.Timestamp.Kind));
-        RequireFits(
-            metadata.PersistenceId, fields.Length + serialized.Head.Length, serialized.Payload.Length);
+        using var head = new Packer();
+        head.Number(Format).Number(SnapshotLabel.None.PackWith(metadata.Timestamp.Kind));
+        var payload = payloads.Write(head, snapshot);
+        RequireFits(metadata.PersistenceId, head.Length, payload.Length);
+        payloads.RequireReadable(snapshot, payload);
 
-        byte[] bytes = [.. fields.Written, .. serialized.Head, .. serialized.Payload];
+        byte[] bytes = [.. head.Written, .. payload];
         return _turns.RunAsync(
             metadata.PersistenceId, () => SaveBytesAsync(client(), metadata, bytes, token));
-    }
-
-    /// <summary>Any thread can call this. It throws for a state that is too large or unreadable.</summary>
-    public SerializedSnapshot Serialize(string id, object? snapshot)
-    {
-        using var head = new Packer();
-        var payload = payloads.Write(head, snapshot);
-        RequireFits(id, head.Length, payload.Length);
-        payloads.RequireReadable(snapshot, payload);
-        return new SerializedSnapshot(payloads.SerializerFor(snapshot), head.ToArray(), payload);
     }
 
     public static async Task SaveBytesAsync(
@@ -51,8 +41,6 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     {
         var name = NameOf(metadata.PersistenceId);
         var (actor, number) = (ActorHistory.Of(client, name), metadata.SequenceNr);
-        if (actor?.SnapshotRefusal is { } refusal) throw new InvalidOperationException(refusal);
-
         actor?.OnSnapshot(metadata.Timestamp.Ticks);
         var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
         for (var index = 0; index < chunks; index++)
@@ -92,7 +80,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
         var found = await LoadBytesAsync(client(), id, criteria, token).ConfigureAwait(false);
         var actor = ActorHistory.Of(client(), NameOf(id));
-        var snapshot = found is { } stored ? Decode(id, stored.Header, stored.Bytes, actor) : null;
+        var snapshot = found is { } stored ? Decode(id, stored.Header, stored.Bytes) : null;
         actor?.OnLoaded();
         return snapshot;
     }
@@ -228,8 +216,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         return new ReadOnlyMemory<byte>(bytes);
     }
 
-    private SelectedSnapshot Decode(
-        string id, SnapshotHeader header, ReadOnlyMemory<byte> bytes, ActorHistory? actor)
+    private SelectedSnapshot Decode(string id, SnapshotHeader header, ReadOnlyMemory<byte> bytes)
     {
         try
         {
@@ -237,11 +224,10 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             if (reader.Number() is var format and not Format)
                 throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
 
-            var (kind, label) = SnapshotLabel.Unpack(reader.Number());
-            var unread = new UnreadSnapshot(label, reader.RestOf(bytes), payloads);
+            var kind = SnapshotLabel.Unpack(reader.Number()).Kind;
             return new SelectedSnapshot(
                 new SnapshotMetadata(id, header.SequenceNr, new DateTime(header.Ticks, kind)),
-                actor is { DeserializesSnapshot: true } ? unread : unread.Read());
+                new UnreadSnapshot(reader.RestOf(bytes), payloads).Read());
         }
         catch (Exception e)
         {

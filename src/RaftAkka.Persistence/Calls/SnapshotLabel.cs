@@ -5,12 +5,12 @@ using System.Text;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Says which form of an entity's state a snapshot holds, as a hash of 31 bits. The default is no label.
+/// Says which form of an aggregate's state a snapshot holds, as a hash of 31 bits. The default is no label.
 /// </summary>
 /// <remarks>
 /// The second number of a snapshot has the kind of its timestamp in the lower 32 bits, and the label above
-/// them. Releases up to 0.5.0 read only the lower bits, so they can use such a snapshot. An export drops the
-/// label, which costs the entity one replay.
+/// them. The entities of releases 0.6.0 to 0.8.0 wrote labels, too. An export drops the label, which costs
+/// the aggregate one replay.
 /// </remarks>
 internal readonly record struct SnapshotLabel(int Hash)
 {

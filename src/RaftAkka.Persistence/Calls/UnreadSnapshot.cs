@@ -4,13 +4,10 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>A snapshot that is loaded, but not deserialized.</summary>
-/// <param name="label">Its label.</param>
 /// <param name="content">The serializer's id, the manifest, and the payload.</param>
 /// <param name="payloads">The serializers of its store.</param>
-internal sealed class UnreadSnapshot(SnapshotLabel label, ReadOnlyMemory<byte> content, Payloads payloads)
+internal sealed class UnreadSnapshot(ReadOnlyMemory<byte> content, Payloads payloads)
 {
-    public SnapshotLabel Label => label;
-
     /// <summary>The state's bytes.</summary>
     public ReadOnlyMemory<byte> Payload
     {

@@ -29,37 +29,16 @@ internal sealed class EventWithReminders(
     }
 }
 
-/// <summary>The payload of a write's first event, if the write's command has an id.</summary>
-/// <param name="payload">The event, or an <see cref="EventWithReminders"/>.</param>
-/// <param name="commandId">An empty or too long id rejects the write.</param>
-internal sealed class EventWithCommandId(object payload, string commandId)
-{
-    private volatile bool _isTaken;
-
-    public object Payload => payload;
-
-    public string CommandId => commandId;
-
-    /// <summary>Whether the plugin has put the id into the command of its events.</summary>
-    public bool IsTaken => _isTaken;
-
-    public byte[] TakeId()
-    {
-        _isTaken = true;
-        return CommandIdText.Encode(commandId);
-    }
-}
-
 /// <summary>
-/// What a write carries beside its events. It is taken out before Akka sees the write, so that event adapters
-/// and the actor's handlers get the plain events. The <see cref="EventWriter"/> finds it again by the writer
-/// and the number of the first event, whenever and on whichever thread Akka calls the plugin.
+/// The reminders that a write carries beside its events. They are taken out before Akka sees the write, so
+/// that event adapters and the actor's handlers get the plain events. The <see cref="EventWriter"/> finds
+/// them again by the writer and the first event's number, on whichever thread Akka calls the plugin.
 /// </summary>
-internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithReminders? Reminders)
+internal static class WriteAttachments
 {
     // Each incarnation of an actor has one instance of its writer's text, which all its events share.
     // So what a failed write leaves here goes with that actor.
-    private static readonly ConditionalWeakTable<string, Dictionary<long, WriteAttachments>> ByWriter = [];
+    private static readonly ConditionalWeakTable<string, Dictionary<long, EventWithReminders>> ByWriter = [];
 
     /// <summary>Returns a message of the journal with plain events.</summary>
     public static object Detach(object message) =>
@@ -67,8 +46,8 @@ internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithRe
             ? WriteParts.Replace(writes, Unwrap)
             : message;
 
-    /// <summary>Returns the attachments of the write that begins with an event, once.</summary>
-    public static WriteAttachments? Take(IPersistentRepresentation first)
+    /// <summary>Returns the reminders of the write that begins with an event, once.</summary>
+    public static EventWithReminders? Take(IPersistentRepresentation first)
     {
         if (first.WriterGuid is not { } writer || !ByWriter.TryGetValue(writer, out var waiting)) return null;
 
@@ -81,17 +60,13 @@ internal sealed record WriteAttachments(EventWithCommandId? Command, EventWithRe
 
         var events = (IImmutableList<IPersistentRepresentation>)write.Payload;
         var first = events[0];
-        var command = first.Payload as EventWithCommandId;
-        var payload = command is null ? first.Payload : command.Payload;
-        var reminders = payload as EventWithReminders;
-        var plain = reminders is null ? payload : reminders.Event;
-
+        var reminders = (EventWithReminders)first.Payload;
         var waiting = ByWriter.GetOrCreateValue(first.WriterGuid);
-        lock (waiting) waiting[first.SequenceNr] = new WriteAttachments(command, reminders);
-        return new AtomicWrite(events.SetItem(0, first.WithPayload(plain)));
+        lock (waiting) waiting[first.SequenceNr] = reminders;
+        return new AtomicWrite(events.SetItem(0, first.WithPayload(reminders.Event)));
     }
 
     private static bool HasAttachments(object write) =>
         write is AtomicWrite { Payload: IImmutableList<IPersistentRepresentation> and [var first, ..] }
-        && first.Payload is EventWithCommandId or EventWithReminders;
+        && first.Payload is EventWithReminders;
 }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
-using RaftAkka.AkkaInternals;
 using RaftAkka.Client;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
@@ -64,28 +63,6 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     /// <param name="call">Reports each failure in its task.</param>
     public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call) =>
         Find(EntityCalls.Caller) is { } entity ? entity.Calls.RunAsync(call, entity.Id == erasedId) : call();
-
-    /// <summary>Runs an erase, and notes it as a <see cref="LocalErase"/> of that id's actors.</summary>
-    public async Task<bool> RunLocalEraseAsync(string id, Func<Task<bool>> erase)
-    {
-        ArgumentNullException.ThrowIfNull(id, "persistenceId");
-        if (ActorHistory.OfActor(EntityCalls.Caller) is { LocalErase: LocalErase.None } own && own.Id == id)
-            own.LocalErase = LocalErase.CalledByActor;
-        if (ActorHistory.OfActor(CurrentActor.Self) is { } current && current.Id == id)
-            current.OnOwnErase?.Invoke();
-
-        var running = Take(through: 0, [EraseNews.FingerprintOf(Encoding.UTF8.GetBytes(id))])
-            .FindAll(entity => entity.Id == id);
-        running.ForEach(entity => entity.OnLocalErase());
-        try
-        {
-            return await erase().ConfigureAwait(false);
-        }
-        finally
-        {
-            running.ForEach(entity => entity.OnLocalEraseEnded());
-        }
-    }
 
     /// <summary>The entities that run on this node, and have recovered with an id.</summary>
     public IEnumerable<EntityRecipient> FindRunning(string id) =>

@@ -22,14 +22,6 @@ internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory hist
 
     public EntityCalls Calls => LazyInitializer.EnsureInitialized(ref _calls, () => new EntityCalls(cell));
 
-    public void OnLocalErase() => history.LocalErase = LocalErase.RestartsActor;
-
-    /// <summary>An erase that has failed, or has found nothing, restarts no entity.</summary>
-    public void OnLocalEraseEnded()
-    {
-        if (!history.AwaitsRestart) history.LocalErase = LocalErase.None;
-    }
-
     /// <summary>Restarts the entity, once, if it has read its id before an erase.</summary>
     /// <param name="erasedAt">The offset of the id's last erase.</param>
     /// <returns>The task of <see cref="EntityRestart.RunAsync"/>.</returns>
@@ -37,7 +29,6 @@ internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory hist
     {
         if (history.Offset >= erasedAt) return Task.CompletedTask;
 
-        history.AwaitsRestart = true;
         var cause = new InvalidOperationException($"The id \"{id}\" was erased, so its entity restarts.");
         lock (_restarting) return _restart ??= new EntityRestart(cell, cause, Calls, writes).RunAsync();
     }

@@ -22,9 +22,6 @@ internal static class StashProbe
         return !behaviour.HasReceived;
     }
 
-    /// <summary>Whether an actor's present behaviour is a probe's, so its message is no command.</summary>
-    public static bool Owns(Receive behaviour) => behaviour.Target is Behaviour;
-
     private sealed class Behaviour
     {
         public bool HasReceived { get; private set; }

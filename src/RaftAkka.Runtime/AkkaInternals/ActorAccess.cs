@@ -10,8 +10,6 @@ internal static class ActorAccess
 
     public static bool IsLocal(IActorRef actor) => actor is IInternalActorRef { IsLocal: true };
 
-    public static bool IsRemote(IActorRef actor) => actor is IInternalActorRef { IsLocal: false };
-
     /// <summary>The actor system in this process that has created or resolved the reference.</summary>
     public static ActorSystem SystemOf(IActorRef actor) =>
         ((IInternalActorRef)actor).Provider.Guardian.Underlying.System;

@@ -2,6 +2,7 @@ namespace RaftAkka.Telemetry;
 
 /// <summary>
 /// The event ids of log lines. Operators' alerts depend on the numbers and names, so they never change.
+/// Do not reuse the retired ids 730, 819, 830 to 836, 1200 to 1206, 1302 and 1305.
 /// LogIdTests generates docs/reference/log-events.md from the members and their comments.
 /// </summary>
 internal enum LogId
@@ -111,7 +112,6 @@ internal enum LogId
     StateNotCompared = 722, // The state machine could not provide its state for a digest.
     StateLost = 723, // The server's state is damaged or missing, and its log is intact.
     RepairStarted = 724, // The leader sends a snapshot to a server whose state is lost or outvoted.
-    ObjectChanged = 730, // An emitted event or a reminder's message was changed after its call.
 
     ClientConnected = 800, // The client has found the leader.
     ClientSearching = 801, // The client searches for a leader.
@@ -120,15 +120,7 @@ internal enum LogId
     ClientFailed = 804, // The client met an unexpected error.
     ClientStopping = 805, // The client stops with open calls.
     RemindersKept = 806, // An erase has kept the reminders of an entity that did not tell its id.
-    SnapshotKept = 819, // An entity keeps a snapshot without a label, which its events do not confirm.
     WriteOfErasedState = 820, // An entity that has erased itself began a write before its restart.
-    AnswerBeforeWrite = 830, // An entity's handler has stored events after its answer had left.
-    ChangedByApply = 831, // An entity's Apply has changed an event or a message of its own write.
-    MessageNotSent = 832, // An entity's handler has not used the result of Send.
-    RecoverMissesEvents = 833, // An entity has a Recover handler for events that its snapshots bypass.
-    SlowHandler = 834, // A handler has held its entity for 5 s.
-    MemberNotSent = 835, // A command or an answer has a member that its serializer leaves out.
-    FrameNearlyFull = 836, // A command or an answer may not fit into a frame together with its ids.
 
     PeerEvicted = 840, // The link between two instances has stayed broken, and one of them is evicted.
     JoinDelayed = 841, // An instance stays out of the Akka cluster until a member answers it.
@@ -187,20 +179,10 @@ internal enum LogId
     QuerySkipsEvent = 1102, // A query skips an unreadable event.
     ExportWithoutKeys = 1103, // An export to SQL has left out the idempotency keys.
 
-    CalledOutsideHandler = 1200, // An entity has stored or answered outside its handler, without effect.
-    WriteBesideErase = 1201, // One handler has erased its entity, and has begun a write.
-    WriteWithoutKey = 1202, // An entity may have stored a command's events without its idempotency key.
-    RefusalUnheard = 1203, // An entity has refused a message that has no sender.
-    ChangedInTransit = 1204, // A command or an answer would arrive changed at another instance.
-    SnapshotsUnused = 1205, // Snapshots would change an entity's state, so it replays all its events.
-    SnapshotUnconfirmed = 1206, // An entity trusts a snapshot whose state may differ from a replay.
-
     RemindersWait = 1300, // An instance cannot claim due reminders, and retries.
     RemindersNotSent = 1301, // Due reminders could not be sent to their recipient.
-    ReminderUnhandled = 1302, // An entity has no handler for a reminder, which stays pending.
     ReminderMayRepeat = 1303, // The journal did not answer, so a reminder may come again.
     ExtractorDoubtful = 1304, // A shard region's extractor may route reminders wrongly.
-    ReminderHandlerFailed = 1305, // An entity's handler has thrown for a reminder or message.
 
     EventHandlerFailed = 1400, // The handler of a projection or a view has failed for an event.
     EventHandlerSlow = 1401, // The handler of a projection or a view has run for a long time.

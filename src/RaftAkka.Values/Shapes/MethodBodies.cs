@@ -163,29 +163,9 @@ internal static class MethodBodies
             .Select(at => ((MemberInfo)at.Used, at.IsStore))];
 
     // A step may also use a parameter or a local variable. Taking its address counts as writing it.
-    public static List<Step> StepsOf(MethodBase? method) =>
-        [.. InstructionsOf(method).Select(one => one.Step).OfType<Step>()];
-
-    /// <summary>The types of the values that a method compares without calling their own code.</summary>
-    public static IEnumerable<Type> ComparedTypesOf(MethodBase method)
+    public static List<Step> StepsOf(MethodBase? method)
     {
-        var all = InstructionsOf(method);
-        return all.Zip(all.Skip(1))
-            .Where(pair => pair.Second.Code.Name is "ceq" or "beq" or "beq.s" or "bne.un" or "bne.un.s")
-            .Select(pair => pair.First.Step?.Used switch
-            {
-                FieldInfo field => field.FieldType,
-                MethodInfo called => called.ReturnType,
-                ParameterInfo parameter => parameter.ParameterType,
-                Tuple<MethodBase, int> local => method.GetMethodBody()!.LocalVariables[local.Item2].LocalType,
-                _ => null,
-            })
-            .OfType<Type>();
-    }
-
-    private static List<(OpCode Code, Step? Step)> InstructionsOf(MethodBase? method)
-    {
-        var instructions = new List<(OpCode, Step?)>();
+        var steps = new List<Step>();
         try
         {
             ReadOnlySpan<byte> rest = method?.GetMethodBody()?.GetILAsByteArray();
@@ -194,12 +174,10 @@ internal static class MethodBodies
                 var code =
                     Codes[rest[0] == TwoByteCode ? BinaryPrimitives.ReadInt16BigEndian(rest) : rest[0]];
                 rest = rest[code.Size..];
-                Step? step = null;
                 if (code.OperandType is OperandType.InlineField or OperandType.InlineMethod)
-                    step = (Resolve(method!, rest), code == OpCodes.Stfld || code == OpCodes.Stsfld);
+                    steps.Add((Resolve(method!, rest), code == OpCodes.Stfld || code == OpCodes.Stsfld));
                 else if (VariableOf(method!, code.Name!, rest) is { } variable)
-                    step = (variable, code.Name is ['s', ..] or [_, _, _, _, _, 'a', ..]);
-                instructions.Add((code, step));
+                    steps.Add((variable, code.Name is ['s', ..] or [_, _, _, _, _, 'a', ..]));
                 rest = rest[OperandBytes(code.OperandType, rest)..];
             }
         }
@@ -208,7 +186,7 @@ internal static class MethodBodies
             // The program was compiled ahead of time, or the method needs a missing assembly or type.
         }
 
-        return instructions;
+        return steps;
     }
 
     // Such as ldloc.0, stloc.s or ldarga.s.

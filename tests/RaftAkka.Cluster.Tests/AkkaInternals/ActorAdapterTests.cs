@@ -1,6 +1,5 @@
 using Akka.Actor;
 using RaftAkka.AkkaInternals;
-using RaftAkka.Cluster.AkkaInternals;
 using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Cluster.Tests.AkkaInternals;
@@ -113,29 +112,14 @@ public sealed class ActorAdapterTests : TimerlessTestKit
     {
         IActorRef proxy = new Proxy(_actor);
         Assert.Equal(_actor, proxy);
-        Assert.True(ActorAccess.IsLocal(proxy));
         Assert.Same(Sys, ActorAccess.SystemOf(proxy));
 
         proxy.Tell("word");
         ExpectMsg("checked word");
 
         Watch(proxy);
-        ActorAccess.Stop(proxy);
+        ActorAccess.Stop(_actor);
         ExpectTerminated(_actor);
-    }
-
-    [Fact]
-    public async Task The_path_of_a_request_leads_to_it_until_its_reply()
-    {
-        var reply = new TaskCompletionSource<object>();
-        var asker = new Asker(reply, Extended.Provider);
-        asker.Register();
-
-        Extended.Provider.ResolveActorRef(asker.Path).Tell("word");
-
-        Assert.True(reply.Task.IsCompleted);
-        Assert.Equal("checked word", await reply.Task);
-        Assert.NotSame(asker, Extended.Provider.ResolveActorRef(asker.Path));
     }
 
     [Fact]
@@ -163,19 +147,9 @@ public sealed class ActorAdapterTests : TimerlessTestKit
             message is Func<object?> function ? new Status.Success(function()) : $"{message}");
     }
 
-    private sealed class Proxy(IActorRef actor) : SenderProxy(actor)
+    private sealed class Proxy(IActorRef actor) : ForwardingRef(actor)
     {
         protected override void TellInternal(object message, IActorRef sender) =>
             Target.Tell($"checked {message}", sender);
-    }
-
-    private sealed class Asker(TaskCompletionSource<object> reply, IActorRefProvider provider)
-        : AskRef(reply, provider.TempPath(), provider)
-    {
-        protected override object OnReply(object? message)
-        {
-            Unregister();
-            return $"checked {message}";
-        }
     }
 }

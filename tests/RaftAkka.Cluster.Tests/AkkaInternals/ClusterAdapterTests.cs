@@ -25,7 +25,7 @@ public sealed class ClusterAdapterTests() : PatientTestKit($$"""
         Assert.True(RemoteProvider.IsIn(Sys));
         Assert.Equal([Provider.DefaultAddress], RemoteProvider.AddressesOf(Sys));
         Assert.Equal("recording", Assert.Single(RemoteProvider.SettingsOf(Sys)!.Transports[0].Adapters));
-        Assert.True(ActorAccess.IsRemote(Provider.ResolveActorRef($"{other}/user/actor")));
+        Assert.False(ActorAccess.IsLocal(Provider.ResolveActorRef($"{other}/user/actor")));
         Sys.EventStream.Subscribe(TestActor, typeof(ForceDisassociate));
 
         RemoteProvider.Disassociate(Sys, other);

@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Persistence;
+using Akka.TestKit;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
@@ -11,8 +12,8 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Tests.Entities;
 
 /// <summary>Each event fills a page, and a plain actor waits at its first event.</summary>
-[Collection(nameof(TwoNodes))]
-public sealed class ReplayWindowTests(TwoNodes nodes)
+[Collection(nameof(Notepads))]
+public sealed class ReplayWindowTests(Notepads node)
 {
     private const int Events = 12;
 
@@ -20,8 +21,8 @@ public sealed class ReplayWindowTests(TwoNodes nodes)
 
     private readonly string _id = $"replayed-{Guid.NewGuid():N}";
     private readonly TaskCompletionSource _gate = new();
-    private readonly Recorder _reads = new(nodes.Home.System);
-    private readonly Recorder _seen = new(nodes.Home.System);
+    private readonly Recorder _reads = new(node.Sys);
+    private readonly Recorder _seen = new(node.Sys);
 
     [Fact]
     public async Task A_replay_waits_for_its_actor_which_sees_only_its_events()
@@ -67,7 +68,7 @@ public sealed class ReplayWindowTests(TwoNodes nodes)
             Task.WhenAll(Enumerable.Range(0, ReplayWindow.PagesMax).Select(_ => window.AdvanceAsync()));
         Assert.False(pages.IsCompleted);
 
-        nodes.Home.Scheduler.Advance(timeout / 2);
+        ((TestScheduler)node.Sys.Scheduler).Advance(timeout / 2);
 
         await pages.WaitAsync(Patience.Limit);
         ActorAccess.Stop(actor);
@@ -96,8 +97,8 @@ public sealed class ReplayWindowTests(TwoNodes nodes)
 
     private async Task ReplayToProbeAsync(string id)
     {
-        var probe = new Recorder(nodes.Home.System);
-        Akka.Persistence.Persistence.Instance.Apply(nodes.Home.System).JournalFor("")
+        var probe = new Recorder(node.Sys);
+        Akka.Persistence.Persistence.Instance.Apply(node.Sys).JournalFor("")
             .Tell(new ReplayMessages(1, long.MaxValue, long.MaxValue, id, probe));
         await probe.WaitForAsync(Events + 1);
         Assert.IsType<RecoverySuccess>(probe.Messages.ElementAt(Events));
@@ -107,7 +108,7 @@ public sealed class ReplayWindowTests(TwoNodes nodes)
         Start(id).Ask<int>(new Large(id, new string('x', Page.BytesMax)), Patience.Limit);
 
     private IActorRef Start(string id) =>
-        nodes.Home.System.ActorOf(Props.Create<Reader>(id, _gate.Task, _seen));
+        node.Sys.ActorOf(Props.Create<Reader>(id, _gate.Task, _seen));
 
     private sealed record Large(string Id, string Text)
     {

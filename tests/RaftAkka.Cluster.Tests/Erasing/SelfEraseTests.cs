@@ -26,8 +26,6 @@ public sealed class SelfEraseTests(ShardingSystem node) : IClassFixture<Sharding
     [InlineData("plain", "throwing afterwards")]
     [InlineData("plain", "piped to the caller")]
     [InlineData("supervised", "Become")]
-    [InlineData("entity", "Become")]
-    [InlineData("entity", "await")]
     public void It_answers_and_the_next_state_gets_the_waiting_commands_in_order(string kind, string way)
     {
         StartWithOldWord(kind);
@@ -42,7 +40,6 @@ public sealed class SelfEraseTests(ShardingSystem node) : IClassFixture<Sharding
     [InlineData("plain", "left to the next state", "")]
     [InlineData("plain", "Persist", "gone")]
     [InlineData("plain", "PersistAsync", "gone")]
-    [InlineData("entity", "Store", "gone")]
     public void It_answers_and_keeps_only_what_it_stores_for_the_result(string kind, string way, string kept)
     {
         StartWithOldWord(kind);
@@ -94,7 +91,6 @@ public sealed class SelfEraseTests(ShardingSystem node) : IClassFixture<Sharding
 
     private static Props PropsOf(string kind, string id) => kind switch
     {
-        "entity" => Akka.Actor.Props.Create(() => new ForgetfulEntity(id)),
         "plain" => Akka.Actor.Props.Create(() => new ForgetfulActor(id)),
         _ => BackoffSupervisor.Props(
             Backoff.OnStop(PropsOf("plain", id), "child", Patience.Limit, Patience.Limit, 0, -1)),

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Persistence;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Persistence;
 using static RaftAkka.Cluster.Tests.Erasing.WordBook;
 
@@ -112,35 +111,5 @@ internal sealed class ForgetfulActor : ReceivePersistentActor
         Sender.Tell(answer);
         UnbecomeStacked();
         Stash.UnstashAll();
-    }
-}
-
-/// <summary>The same as a <see cref="PersistentEntity{TState}"/>.</summary>
-internal sealed class ForgetfulEntity : PersistentEntity<string>
-{
-    public ForgetfulEntity(string id) : base(id, "")
-    {
-        var journal = RaftPersistence.Get(Context.System);
-        Command<Read>(_ => Answer(State));
-        Command<Write>(write => Store(write.Word));
-        CommandAsync<Forget>(forget => forget.Way == "await", async _ =>
-        {
-            await journal.EraseAsync(id);
-            Answer("gone");
-        });
-        Command<Forget>(forget =>
-        {
-            journal.EraseAsync(id).PipeTo(Self, Sender);
-            if (forget.Way == "Become") Become(Erasing);
-        });
-        Command<bool>(_ => Store("gone"));
-    }
-
-    protected override string Apply(string state, object stored) => state + stored;
-
-    private void Erasing()
-    {
-        Command<bool>(_ => Answer($"gone{State}"));
-        CommandAny(_ => Stash.Stash());
     }
 }

@@ -23,9 +23,9 @@ public sealed class ChangedMessageTests : IClassFixture<RemindingSystem>
     }
 
     [Fact]
-    public async Task A_message_that_an_actor_fills_after_its_call_of_Persist_is_stored_whole()
+    public async Task A_message_that_an_actor_fills_after_its_call_of_Persist_is_stored_as_it_was()
     {
-        Persist(new Basket(), then: basket => basket.Items.Add("tea"));
+        Persist(new Basket { Items = ["tea"] }, then: basket => basket.Items.Add("cup"));
 
         _probe.ExpectMsg("stored");
         Assert.Equal(["tea"], await ItemsAsync("k"));
@@ -41,7 +41,7 @@ public sealed class ChangedMessageTests : IClassFixture<RemindingSystem>
     }
 
     [Fact]
-    public async Task A_message_that_a_sequence_fills_after_its_change_is_stored_whole()
+    public async Task A_message_that_a_sequence_fills_after_its_change_is_stored_as_it_was()
     {
         await _reminders.ApplyAsync(Changes());
 
@@ -49,9 +49,9 @@ public sealed class ChangedMessageTests : IClassFixture<RemindingSystem>
 
         IEnumerable<ReminderChange> Changes()
         {
-            var basket = new Basket();
+            var basket = new Basket { Items = ["tea"] };
             yield return Schedule("k", basket);
-            basket.Items.Add("tea");
+            basket.Items.Add("cup");
         }
     }
 

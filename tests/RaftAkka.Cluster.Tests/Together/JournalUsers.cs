@@ -45,7 +45,6 @@ internal sealed class JournalUsers(
         {
             await RecoverAsync(user, actor, id);
             for (var steps = user.Random.Next(1, 6); steps > 0; steps--) await StepAsync(user, actor);
-            if (UsesCommandIds) await ConfirmAsync(user, actor, id);
         }
         catch (Exception e) when (e is WriterConflictException or EventsLostException
             or InvalidOperationException or TimeoutException)
@@ -130,19 +129,6 @@ internal sealed class JournalUsers(
                 wanted), JournalModel.Difference(id, actor.Words, wanted));
     }
 
-    private async Task ConfirmAsync(SimulatedUser user, SimulatedEntity actor, string id)
-    {
-        await PauseAsync(user);
-        var (epoch, before) = (model.Epoch, model.WordsOf(id));
-        var confirmation = await actor.ConfirmAsync();
-        model.Count(confirmation.IsCurrent ? "current" : "behind");
-        if (!confirmation.IsCurrent || model.Epoch != epoch) return;
-
-        cluster.Require(
-            "a confirmed actor has exactly the stored events", actor.Words.SequenceEqual(before),
-            JournalModel.Difference(id, actor.Words, before));
-    }
-
     // The client rejects a tag that is too long, and the servers a reminder for an unknown recipient.
     private async Task StepAsync(SimulatedUser user, SimulatedEntity actor)
     {
@@ -155,7 +141,9 @@ internal sealed class JournalUsers(
             var recipient => Schedule(user, recipient, word),
         };
         var commandId = UsesCommandIds ? user.Pick(null, word, "x", "y") : null;
-        var isStored = await actor.PersistAsync(word, tag, edits, commandId);
+        var isStored = commandId is null
+            ? await actor.PersistAsync(word, tag, edits)
+            : await actor.PersistOnceAsync(word, edits, commandId);
         if (!isStored) model.Count("rejection");
         if (user.Random.Next(isStored ? 5 : 2) > 0) return;
 

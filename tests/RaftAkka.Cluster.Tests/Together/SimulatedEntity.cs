@@ -3,7 +3,11 @@ using System.Text;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.TestKit;
 
 namespace RaftAkka.Cluster.Tests.Together;
@@ -17,6 +21,7 @@ internal sealed class SimulatedEntity : MinimalActorRef
     private readonly SimulatedUser _user;
     private readonly string _id;
     private readonly string _writerGuid;
+    private readonly Payloads _payloads;
     private readonly EventWriter _writer;
     private readonly EventReplays _replays;
     private readonly SnapshotCalls _snapshots;
@@ -27,6 +32,7 @@ internal sealed class SimulatedEntity : MinimalActorRef
         var journal = new JournalClient(user.Client);
         _user = user;
         _id = id;
+        _payloads = payloads;
         _writerGuid = $"{user.Random.Next():x}";
         _writer = new EventWriter(() => journal, new EventEncoder(payloads, user.Clock.GetUtcNow));
         _replays = new EventReplays(() => journal, payloads, _writer);
@@ -64,12 +70,11 @@ internal sealed class SimulatedEntity : MinimalActorRef
 
     /// <summary>A rejected event uses up its number, and leaves the state alone.</summary>
     /// <returns>Whether the event is stored.</returns>
-    public async Task<bool> PersistAsync(string word, string tag, byte[]? edits, string? commandId)
+    public async Task<bool> PersistAsync(string word, string tag, byte[]? edits)
     {
         object payload = new Tagged(Encoding.UTF8.GetBytes(word), [tag]);
         if (edits is not null)
             payload = new EventWithReminders(payload, () => edits, refusal => new IOException($"{refusal}"));
-        if (commandId is not null) payload = new EventWithCommandId(payload, commandId);
         var write = new AtomicWrite(new Persistent(payload, ++_sequenceNr, _id, writerGuid: _writerGuid));
         var message = (WriteMessages)WriteAttachments.Detach(new WriteMessages([write], this, 1));
 
@@ -81,8 +86,24 @@ internal sealed class SimulatedEntity : MinimalActorRef
         return true;
     }
 
-    public Task<Confirmation> ConfirmAsync() =>
-        Confirmations.ConfirmAsync(ActorHistory.OfActor(this)!, [], default);
+    /// <summary>Writes with a command id, as an entity of 0.8.0 does.</summary>
+    /// <returns>Whether the event is stored.</returns>
+    public async Task<bool> PersistOnceAsync(string word, byte[]? edits, string commandId)
+    {
+        var history = ActorHistory.OfActor(this)!;
+        var known = Math.Min(_sequenceNr, history.Known!.Value);
+        var plain = EntityWrites.Of(_payloads, _id, _sequenceNr++, commandId, Encoding.UTF8.GetBytes(word));
+        var write = edits is null ? plain : new WriteWithReminders(plain.Id, known, plain.Events, edits);
+        write = write with { Known = known, CommandId = plain.CommandId };
+
+        var reply =
+            await (history.LoneSnapshot?.WriteAsync(write, default) ?? history.ExecuteAsync(write, default));
+        if (reply is WriterConflict conflict) throw new WriterConflictException(_id, known, conflict.Highest);
+        if (reply is JournalRefusal) return false;
+
+        Words.Add(word);
+        return true;
+    }
 
     public Task SaveSnapshotAsync()
     {

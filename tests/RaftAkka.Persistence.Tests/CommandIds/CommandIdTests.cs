@@ -1,109 +1,101 @@
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Tests.Machine;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.CommandIds;
 
-/// <summary>The journal stores the events of a command with an id once.</summary>
+/// <summary>The journal stores a write with a command id once. Entities of 0.8.0 send such writes.</summary>
 public sealed class CommandIdTests : IDisposable
 {
+    private static readonly Payloads Payloads = new(TimerlessSystem.Create("serializers"), null);
+
     private readonly DirectJournal _journal = new();
 
     [Fact]
-    public async Task A_repetition_is_rejected_after_a_restart_too_and_the_actor_writes_on()
+    public void A_repetition_is_refused_after_a_restart_too_and_the_writer_goes_on()
     {
-        Assert.Null(await (await RecoverAsync()).RunAsync("c"));
+        Assert.IsType<Done>(Store("c", known: 0));
         _journal.Reopen();
-        var successor = await RecoverAsync();
         var before = _journal.Dump();
 
-        Assert.IsType<CommandAlreadyStoredException>(await successor.RunAsync("c", events: 2));
+        Assert.IsType<CommandAlreadyStored>(Store("c", known: 1, events: 2));
 
         Assert.Equal(before, _journal.Dump());
-        Assert.Null(await successor.RunAsync("C"));
-        Assert.Null(await (await RecoverAsync("other")).RunAsync("c"));
+        Assert.IsType<Done>(Store("C", known: 1));
+        Assert.IsType<Done>(_journal.Apply(EntityWrites.Of(Payloads, "other", known: 0, "c", "event")));
     }
 
     [Fact]
-    public async Task The_neighbours_of_a_repetition_in_one_call_are_stored()
+    public void A_writer_that_is_behind_gets_a_conflict_for_a_repetition()
     {
-        var writer = await RecoverAsync();
+        Store("c", known: 0);
 
-        var rejections = await writer.WriteAsync(
-            [["1"], [new EventWithCommandId("2", "c")], ["3"], [new EventWithCommandId("4", "c")], ["5"]]);
-
-        Assert.IsType<CommandAlreadyStoredException>(rejections[3]);
-        Assert.Equal([(1, null), (2, "c"), (3, null), (5, null)], EventsOf(_journal));
-    }
-
-    [Fact]
-    public async Task A_writer_that_is_behind_gets_a_conflict_for_a_repetition()
-    {
-        var (behind, ahead) = (await RecoverAsync(), await RecoverAsync());
-        await ahead.RunAsync("c");
-
-        await Assert.ThrowsAsync<WriterConflictException>(() => behind.RunAsync("c"));
+        Assert.IsType<WriterConflict>(Store("c", known: 0));
     }
 
     [Fact]
     public async Task A_repetition_changes_no_reminder_and_outranks_their_refusal()
     {
-        var writer = await RecoverAsync();
         var first = ReminderStateTests.Due("r", "first", _journal.Now);
         var second = ReminderStateTests.Due("r", "second", _journal.Now);
         var refused = second with { Limit = 0 };
 
-        Assert.IsType<IOException>(await RemindAsync(refused));
-        Assert.Null(await RemindAsync(first));
-        Assert.IsType<CommandAlreadyStoredException>(await RemindAsync(second));
-        Assert.IsType<CommandAlreadyStoredException>(await RemindAsync(refused));
+        Assert.IsType<TooManyReminders>(Remind(refused, known: 0));
+        Assert.IsType<Done>(Remind(first, known: 0));
+        Assert.IsType<CommandAlreadyStored>(Remind(second, known: 1));
+        Assert.IsType<CommandAlreadyStored>(Remind(refused, known: 1));
         Assert.Single(await ListAsync(_journal.Client.ListRemindersAsync([], 9, default)));
 
-        Task<Exception?> RemindAsync(ReminderEdit edit) => writer.PersistAsync(new EventWithCommandId(
-            new EventWithReminders("event", () => ReminderEdit.Encode([edit]), _ => new IOException()), "c"));
+        JournalReply Remind(ReminderEdit edit, long known)
+        {
+            var write = EntityWrites.Of(Payloads, "a", known, "c", "event");
+            var edits = ReminderEdit.Encode([edit]);
+            return _journal.Apply(
+                new WriteWithReminders(write.Id, known, write.Events, edits) { CommandId = write.CommandId });
+        }
     }
 
     [Theory]
     [InlineData(0, false), InlineData(64, true), InlineData(65, false)]
-    public async Task An_id_has_1_to_128_bytes(int umlauts, bool isValid)
+    public void An_id_has_1_to_128_bytes(int umlauts, bool isValid)
     {
-        var rejection = await (await RecoverAsync()).RunAsync(new string('ü', umlauts));
+        var write = WriteOf("a", known: 0, (1, 1, [])) with { CommandId = Name(new string('ü', umlauts)) };
 
-        Assert.Equal(isValid ? null : typeof(ArgumentException), rejection?.GetType());
+        Assert.Equal(isValid, _journal.Machine.Validate(write.Encode()) is null);
     }
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public async Task An_id_ends_with_the_last_event_of_its_write(bool isMovedByRecover)
+    public void An_id_ends_with_the_last_event_of_its_write(bool isMovedByRecover)
     {
-        await (await RecoverAsync()).RunAsync("c", events: 3);
+        Store("c", known: 0, events: 3);
         if (isMovedByRecover) ForceRecovery(committed: 1);
-        var writer = await RecoverAsync();
 
-        await writer.DeleteAsync(2);
-        Assert.IsType<CommandAlreadyStoredException>(await writer.RunAsync("c"));
+        _journal.Apply(new DeleteEvents(Name("a"), 2));
+        Assert.IsType<CommandAlreadyStored>(Store("c", known: 3));
 
-        await writer.DeleteAsync(3);
-        Assert.Null(await writer.RunAsync("c"));
+        _journal.Apply(new DeleteEvents(Name("a"), 3));
+        Assert.IsType<Done>(Store("c", known: 3));
     }
 
     [Fact]
     public async Task An_erase_frees_the_ids_at_its_first_step_and_leaves_no_key_despite_a_recovery()
     {
-        var writer = await RecoverAsync();
-        await writer.RunAsync("early");
-        await writer.RunAsync("late", events: JournalLimits.DeleteKeysMax / 2);
+        Store("early", known: 0);
+        Store("late", known: 1, events: JournalLimits.DeleteKeysMax / 2);
 
         _journal.Apply(new EraseId(Name("a")));
         Assert.Contains('K', _journal.KindsOfKeys());
-        Assert.Null(await (await RecoverAsync()).RunAsync("late"));
+        Assert.IsType<Done>(Store("late", known: 0));
 
         ForceRecovery(committed: 1);
         Assert.Empty(_journal.BrokenInvariants());
@@ -112,11 +104,29 @@ public sealed class CommandIdTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_keeps_several_pages_of_ids()
+    public async Task One_query_finds_those_of_its_ids_that_the_persistence_id_has()
+    {
+        var ids = Enumerable.Range(0, JournalLimits.CommandIdsMax).Select(id => $"{id,128}").ToArray();
+        Store(ids[7], known: 0);
+        _journal.Apply(EntityWrites.Of(Payloads, "other", known: 0, ids[8], "event"));
+
+        var status = await _journal.Client.QueryAsync(new ReadIdStatus(Name("a"), Join(ids)), default);
+
+        Assert.Equal(Join(ids[7]), status.StoredIds.ToArray());
+
+        static byte[] Join(params string[] commandIds)
+        {
+            using var fields = new Packer();
+            foreach (var commandId in commandIds) fields.Text(commandId);
+            return fields.ToArray();
+        }
+    }
+
+    [Fact]
+    public void A_copy_keeps_several_pages_of_ids()
     {
         var ids = Enumerable.Range(0, 1500).Select(number => $"{number,128}").ToList();
-        await (await RecoverAsync()).WriteAsync(
-            [.. ids.Select(id => new object[] { new EventWithCommandId("event", id) })]);
+        foreach (var (known, id) in ids.Index()) Store(id, known);
         using var target = new DirectJournal();
 
         Copy(new RaftRecords(_journal.Client).Export(), target);
@@ -127,9 +137,9 @@ public sealed class CommandIdTests : IDisposable
 
     [Theory]
     [InlineData("twice"), InlineData("")]
-    public async Task An_import_refuses_an_id_that_no_journal_can_have(string commandId)
+    public void An_import_refuses_an_id_that_no_journal_can_have(string commandId)
     {
-        await (await RecoverAsync()).RunAsync("c", events: 2);
+        Store("c", known: 0, events: 2);
         var edited = new RaftRecords(_journal.Client).Export()
             .Select(record => record is RawEvent stored ? stored with { CommandId = commandId } : record);
         using var target = new DirectJournal();
@@ -152,7 +162,8 @@ public sealed class CommandIdTests : IDisposable
         new RaftRecords(journal.Client).Export().OfType<RawEvent>()
             .Select(stored => (stored.SequenceNr, stored.CommandId));
 
-    private Task<Writer> RecoverAsync(string id = "a") => Writer.RecoverAsync(_journal.Client, id);
+    private JournalReply Store(string commandId, long known, int events = 1) => _journal.Apply(
+        EntityWrites.Of(Payloads, "a", known, commandId, [.. Enumerable.Repeat("event", events)]));
 
     // The events after the committed offset get new offsets.
     private void ForceRecovery(long committed)

@@ -48,7 +48,7 @@ public sealed class ErasedSnapshotTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_actor_that_has_recovered_from_the_snapshot_is_behind(bool wasErasedBefore)
+    public async Task An_actor_that_has_recovered_from_the_snapshot_cannot_write(bool wasErasedBefore)
     {
         if (wasErasedBefore) await WriteAndEraseAsync();
         await SaveSnapshotAheadAsync();
@@ -56,7 +56,6 @@ public sealed class ErasedSnapshotTests : IDisposable
 
         await EraseAndWriteAsync();
 
-        Assert.False(await actor.IsCurrentAsync());
         await Assert.ThrowsAsync<WriterConflictException>(actor.SaveSnapshotAsync);
         await Assert.ThrowsAsync<WriterConflictException>(() => actor.PersistAsync("second"));
     }
@@ -94,7 +93,6 @@ public sealed class ErasedSnapshotTests : IDisposable
 
         await Assert.ThrowsAsync<WriterConflictException>(() => other.PersistAsync("first"));
 
-        Assert.True(await actor.IsCurrentAsync());
         await actor.SaveSnapshotAsync();
         Assert.Null(await actor.PersistAsync("second"));
     }
@@ -105,7 +103,7 @@ public sealed class ErasedSnapshotTests : IDisposable
     public async Task Events_that_the_process_has_stored_before_an_erase_do_not_stop_it(bool hasNewEvent)
     {
         var earlier = await Writer.RecoverAsync(_journal.Client);
-        Assert.Null(await earlier.RunAsync("earlier", events: 5));
+        Assert.Null(await earlier.PersistAsync("a", "b", "c", "d", "e"));
         await EraseAsync();
         if (hasNewEvent) Assert.Null(await (await Writer.RecoverAsync(_journal.Client)).PersistAsync("new"));
         await SaveSnapshotAheadAsync();
@@ -134,7 +132,6 @@ public sealed class ErasedSnapshotTests : IDisposable
         await SaveSnapshotAheadAsync();
         var actor = await RecoverAsync();
 
-        Assert.True(await actor.IsCurrentAsync());
         await actor.SaveSnapshotAsync();
         Assert.Null(await actor.PersistAsync("second"));
         Assert.Null(await actor.PersistAsync("third"));
@@ -162,7 +159,7 @@ public sealed class ErasedSnapshotTests : IDisposable
     private static async Task<Writer> SaveSnapshotAheadAsync(JournalClient journal, int bytes)
     {
         var first = await Writer.RecoverAsync(journal);
-        Assert.NotNull(await first.RunAsync(commandId: ""));
+        await first.WasteNumberAsync();
         await first.SaveSnapshotAsync(new byte[bytes]);
         return first;
     }

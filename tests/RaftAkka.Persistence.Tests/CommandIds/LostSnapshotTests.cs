@@ -21,14 +21,13 @@ public sealed class LostSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task An_actor_that_has_recovered_from_the_snapshot_is_behind_and_cannot_write()
+    public async Task An_actor_that_has_recovered_from_the_snapshot_cannot_write()
     {
         var restoreAndWrite = await SaveSnapshotAheadAsync();
         var actor = await Writer.RecoverFromSnapshotAsync(_journal.Client, () => Task.CompletedTask);
 
         await restoreAndWrite();
 
-        Assert.False(await actor.IsCurrentAsync());
         await Assert.ThrowsAsync<WriterConflictException>(() => actor.PersistAsync("third"));
     }
 
@@ -39,7 +38,7 @@ public sealed class LostSnapshotTests : IDisposable
         var first = await Writer.RecoverAsync(_journal.Client);
         await first.PersistAsync("first");
         var backup = _journal.Backup();
-        Assert.NotNull(await first.RunAsync(commandId: ""));
+        await first.WasteNumberAsync();
         await first.SaveSnapshotAsync();
         return async () =>
         {

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Tests.CommandIds;
 
@@ -58,28 +60,17 @@ internal sealed class Writer : MinimalActorRef
     }
 
     /// <returns>The cause of the rejection; null if the events are stored.</returns>
-    public async Task<Exception?> RunAsync(string commandId, int events = 1) => (await WriteAsync(
-        [[new EventWithCommandId("event", commandId), .. Enumerable.Repeat("more", events - 1)]]))[0];
-
-    /// <inheritdoc cref="RunAsync"/>
-    public async Task<Exception?> PersistAsync(object payload) => (await WriteAsync([[payload]]))[0];
-
-    /// <summary>Sends several atomic writes in one call.</summary>
-    public async Task<IReadOnlyList<Exception?>> WriteAsync(object[][] writes)
+    public async Task<Exception?> PersistAsync(params object[] events)
     {
-        var atomic = writes.Select(write => new AtomicWrite(write.Select(Next).ToImmutableList()));
-        var plain = (WriteMessages)WriteAttachments.Detach(new WriteMessages([.. atomic], this, 1));
-        IReadOnlyList<Exception?>? rejections = await _events.WriteAsync(
-            [.. plain.Messages.Cast<AtomicWrite>()], ActorHistory.OfActor(this), default);
-        return rejections ?? new Exception?[writes.Length];
+        var write = new AtomicWrite(events.Select(Next).ToImmutableList());
+        return (await _events.WriteAsync([write], ActorHistory.OfActor(this), default))?[0];
     }
 
+    /// <summary>Uses up a number with an event whose tag is too long.</summary>
+    public async Task WasteNumberAsync() => Assert.IsType<ArgumentException>(
+        await PersistAsync(new Tagged("event", [new string('x', JournalLimits.TagBytesMax + 1)])));
+
     public Task DeleteAsync(long to) => _events.DeleteAsync(_id, to, default);
-
-    public Task<Confirmation> ConfirmAsync(params string[] commandIds) =>
-        Confirmations.ConfirmAsync(ActorHistory.OfActor(this)!, commandIds, default);
-
-    public async Task<bool> IsCurrentAsync() => (await ConfirmAsync()).IsCurrent;
 
     private async Task ReplayAsync(JournalClient journal, long after)
     {

@@ -1,10 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Persistence;
 using Akka.Persistence.Query;
 using RaftAkka.JournalTesting;
-using RaftAkka.Persistence.Calls;
-using static RaftAkka.JournalTesting.DiaryApplication;
+using RaftAkka.Persistence.Events;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 
@@ -16,41 +14,33 @@ public sealed class CommandIdCopyTests : Moving
     {
         await using (var source = Raft())
         {
-            var diary = source.Open("a");
-            var once = new EventWithCommandId("once", "c");
-            var handled = await SendAsync(diary, "plain", once, new Diary.Show());
-            Assert.Equal(["plain", "once"], (object[])handled);
-            Assert.True(once.IsTaken);
+            await source.WriteAsync("a", "plain");
+            await EntityWrites.StoreAsync(source.System, "a", known: 1, "c", "once");
+            Assert.Equal(["plain", "once"], await source.RecoverAsync("a"));
             await new JournalExport(source.System).ToFileAsync(Folder["export"]);
 
-            await SendAsync(diary, new Diary.Forget(2));
+            await source.WriteAsync("a", new Diary.Forget(2));
             Assert.EndsWith("\"version\":1}", (await LinesAsync(source))[0], StringComparison.Ordinal);
         }
 
-        // With a breaker that can open, the writes take Akka's own way.
-        await using var target = Raft("target", "circuit-breaker.max-failures = 5");
+        await using var target = Raft("target");
         await JournalImport.FromFileAsync(target.System, Folder["export"]);
 
         var lines = await LinesAsync(target);
         Assert.EndsWith("\"version\":2}", lines[0], StringComparison.Ordinal);
         Assert.EndsWith(",\"commandId\":\"c\"}", lines[2], StringComparison.Ordinal);
-        Assert.IsType<CommandAlreadyStoredException>(
-            await target.WriteAsync("a", new EventWithCommandId("again", "c")));
+        Assert.IsType<CommandAlreadyStored>(
+            await EntityWrites.StoreAsync(target.System, "a", known: 2, "c", "again"));
         var events = await target.AllAsync(target.Queries.CurrentAllEvents(Offset.NoOffset()));
         Assert.Equal(["plain", "once"], events.Select(found => found.Event));
         Assert.Empty(events[1].Tags);
-
-        var bounded = target.System.ActorOf(
-            Props.Create(() => new Diary("a", new Recovery(SnapshotSelectionCriteria.None, 1))));
-        await SendAsync(bounded, new Diary.Show());
-        var confirmation = await Confirmations.ConfirmAsync(ActorHistory.OfActor(bounded)!, ["c"], default);
-        Assert.Equal((true, 1), (confirmation.IsCurrent, confirmation.StoredIds.Count));
     }
 
     [Fact]
     public async Task A_copy_to_SQL_drops_the_ids_with_a_warning()
     {
-        await using (var source = Raft()) await source.WriteAsync("a", new EventWithCommandId("once", "c"));
+        await using (var source = Raft())
+            await EntityWrites.StoreAsync(source.System, "a", known: 0, "c", "once");
         await using var copier = Sql();
         using var inbox = Inbox.Create(copier.System);
         copier.System.EventStream.SetLogLevel(LogLevel.WarningLevel);

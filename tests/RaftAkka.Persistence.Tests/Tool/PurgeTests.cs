@@ -179,8 +179,8 @@ public sealed class PurgeTests : IDisposable
 
     private static async Task WriteSecretsAsync(DiaryApplication application)
     {
-        var first = new EventWithCommandId(new Tagged(Event, [Tag]), CommandId);
-        await application.WriteAsync(Id, first, new Diary.Save(State));
+        await EntityWrites.StoreAsync(application.System, Id, known: 0, CommandId, new Tagged(Event, [Tag]));
+        await application.WriteAsync(Id, new Diary.Save(State));
         await SnapshotAsync(application.Client);
     }
 

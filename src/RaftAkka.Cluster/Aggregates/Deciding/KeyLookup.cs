@@ -10,7 +10,7 @@ internal static class KeyLookup
 {
     private static readonly Failed OfEntity = new(
         AggregateFailure.DoneWithoutAnswer,
-        "A PersistentEntity has stored a command with this key, and has kept no answer.");
+        "A command with this key was stored before the aggregate took this id over, and has left no answer.");
 
     private static readonly Failed OfOtherCommand = new(
         AggregateFailure.KeyReused,

@@ -1,5 +1,5 @@
+using System.Runtime.CompilerServices;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
-using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed;
@@ -15,10 +15,15 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 internal sealed class InitialStateCheck(
     AggregateType type, TypedValueSerializer serializer, Warnings warnings)
 {
+    // Two classes may share a static state, and the second must compare with the first one's copy.
+    private static readonly ConditionalWeakTable<object, object?> Originals = [];
+
     private readonly ulong? _hash = HashOf(type, serializer);
 
-    private readonly InitialState? _sample =
-        Immutability.IsImmutable(type.SampleState.GetType()) ? null : InitialState.Use(type.SampleState);
+    // Null if the sample cannot change, or has no exact copy.
+    private readonly object? _original = Immutability.IsImmutable(type.SampleState.GetType())
+        ? null
+        : Originals.GetValue(type.SampleState, CopyOf);
 
     private volatile bool _hasVaried;
 
@@ -52,12 +57,20 @@ internal sealed class InitialStateCheck(
     public void RequireUnchanged()
     {
         // The hash leaves out the private caches of a library's type that has a converter.
-        if (_sample is not null && _hash is not null && HashOf(type, serializer) != _hash
-            && _sample.FindChange() is { } member)
+        if (_original is not null && _hash is not null && HashOf(type, serializer) != _hash
+            && FindChange(_original, type.SampleState) is { } member)
             throw new InvalidOperationException(
                 $"The ids of {type.Class.Display()} share their initial state, and {member} has changed in "
                 + "it. Create the initial state in the constructor, and let Apply return a new state.");
     }
+
+    // A static instance would be its own copy.
+    private static object? CopyOf(object state) =>
+        StateCopy.Of(Types.ShallowCopy(state), JsonStateMachineCodec.Default.ShapeOf(state.GetType()));
+
+    private static string? FindChange(object original, object state) =>
+        ValueDiff.Between(original, state, ShapeCatalog.Foreign.Of(state.GetType()))
+            ?.PathFrom(state.GetType());
 
     private static ulong? HashOf(object state, TypedValueSerializer serializer)
     {

@@ -23,8 +23,8 @@ internal sealed record StoredSnapshot(SnapshotHeader Header, ReadOnlyMemory<byte
         if (fields.Number() != SnapshotCalls.Format)
             throw new SerializationException("It has a later format: upgrade RaftAkka.Cluster.");
 
-        var label = SnapshotLabel.Unpack(fields.Number()).Label;
-        return new UnreadSnapshot(label, fields.RestOf(Bytes), services.Codec.Payloads);
+        _ = fields.Number();   // The stamp.
+        return new UnreadSnapshot(fields.RestOf(Bytes), services.Codec.Payloads);
     }
 
     /// <summary>Runs the application's serializer, and throws whatever that throws.</summary>

@@ -1,9 +1,6 @@
-using System.Reflection;
-using Akka.Actor;
 using Akka.Event;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosts;
-using RaftAkka.Log;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
@@ -16,9 +13,6 @@ namespace RaftAkka.Hosting.Systems;
 /// </summary>
 internal static class HostLogger
 {
-    private static readonly Assembly[] WithServerActors =
-        [typeof(RaftNode).Assembly, typeof(DurableLog).Assembly, typeof(LoggerActor).Assembly];
-
     /// <summary>An application with services, whose loggers get the log.</summary>
     /// <param name="application">Its actor system or its services.</param>
     /// <param name="loggers">Its loggers.</param>
@@ -32,15 +26,8 @@ internal static class HostLogger
 
         var (message, cause) = (logged.Message?.ToString(), logged.Cause is { } failure ? UserFailure.Printable(failure) : null);
         var id = LogIds.Of(logged) is { } known ? new EventId((int)known, known.ToString()) : default;
-        log.Log(level, id, cause, "{Message}", (EntityOf(logged) ?? GroupOf(logged)) + message);
+        log.Log(level, id, cause, "{Message}", GroupOf(logged) + message);
     }
-
-    // An entity logs our warnings under the application's class, and only its path tells which one it is.
-    private static string? EntityOf(LogEvent logged) =>
-        LogIds.Of(logged) is not null && logged.LogClass.IsSubclassOf(typeof(ActorBase))
-        && !WithServerActors.Contains(logged.LogClass.Assembly)
-            ? $"{logged.LogSource}: "
-            : null;
 
     // An ILogger does not get the actor's path, and the groups of a process usually have the same server ids.
     private static string GroupOf(LogEvent logged)

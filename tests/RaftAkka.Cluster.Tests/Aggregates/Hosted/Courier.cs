@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Typed;
 
@@ -60,21 +59,6 @@ internal sealed class Courier : Aggregate<Shelf>
             return Store(new Delivered($"{packet.Content} {context.Attempt}"));
         });
     }
-
-    protected override Shelf Apply(Shelf state, object stored) =>
-        new(state.Contents.Add(((Delivered)stored).Content));
-}
-
-internal sealed class Locker : PersistentEntity<Shelf>
-{
-    public const string Region = "lockers";
-
-    public Locker(string id, Depot depot)
-        : base($"locker-{id}", new Shelf([])) => Reminded<Packet>(packet =>
-        {
-            depot.Run(packet);
-            Store(new Delivered(packet.Content));
-        });
 
     protected override Shelf Apply(Shelf state, object stored) =>
         new(state.Contents.Add(((Delivered)stored).Content));

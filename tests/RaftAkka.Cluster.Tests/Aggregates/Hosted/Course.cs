@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
+using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Typed;
 
@@ -72,31 +72,41 @@ internal sealed class Course : Aggregate<Seats>
     protected override Seats Apply(Seats state, object stored) => state.With(stored);
 }
 
-/// <summary>The entity that a <see cref="Course"/> takes over, or exchanges messages with.</summary>
-internal sealed class Lesson : PersistentEntity<Seats>
+/// <summary>The actor that a <see cref="Course"/> takes over, or exchanges messages with.</summary>
+internal sealed class Lesson : ReceivePersistentActor
 {
     public const string Region = "lessons";
 
+    private Seats _seats = new([]);
+
     public Lesson(string id)
-        : base($"lesson-{id}", new Seats([]))
     {
-        Command<Book>(book => Store(new SeatBooked(book.Guest)));
+        PersistenceId = $"lesson-{id}";
+        Recover<SnapshotOffer>(offer => _seats = (Seats)offer.Snapshot);
+        Recover<SeatBooked>(booked => _seats = _seats.With(booked));
+        Command<Book>(book => Store(book.Guest));
         Command<BookLater>(book => Store(
-            new SeatBooked("waiting"),
+            "waiting",
             ReminderChange.Schedule(
                 Recipient.Entity(Region, id), "later", new Arrival(book.Guest), TimeSpan.FromDays(1))));
-        Reminded<Arrival>(arrival =>
-            Store(new SeatBooked(arrival.Guest), Send(Recipient.Entity("course", id), arrival)));
+        Command<Reminder>(reminder => Store(
+            ((Arrival)reminder.Message).Guest,
+            ReminderChange.Acknowledge(reminder),
+            ReminderChange.Schedule(
+                Recipient.Entity("course", id), $"{reminder.Id}", reminder.Message, TimeSpan.Zero)));
 
-        Akka.Actor.IActorRef? trimmer = null;
+        IActorRef? trimmer = null;
         Command<Trim>(_ =>
         {
             trimmer = Sender;
-            SaveSnapshot(State);
+            SaveSnapshot(_seats);
         });
         Command<SaveSnapshotSuccess>(saved => DeleteMessages(saved.Metadata.SequenceNr));
         Command<DeleteMessagesSuccess>(_ => trimmer!.Tell("trimmed", Self));
     }
 
-    protected override Seats Apply(Seats state, object stored) => state.With(stored);
+    public override string PersistenceId { get; }
+
+    private void Store(string guest, params ReminderChange[] changes) =>
+        this.Persist(new SeatBooked(guest), changes, booked => Sender.Tell(_seats = _seats.With(booked)));
 }

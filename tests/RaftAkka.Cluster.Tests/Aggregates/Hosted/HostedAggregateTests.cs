@@ -8,8 +8,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Sharding;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
 using RaftAkka.Testing;
 
@@ -136,6 +136,7 @@ public sealed class HostedAggregateTests : IDisposable
         var courses = application.ClientOf<Course>();
 
         await courses.ExecuteAsync("yoga", new Pass(Lesson.Region, "yoga", "ann"));
+        await application.Kit.RunRemindersAsync();
         await courses.ExecuteAsync("yoga", new Pass(Lesson.Region, "yoga", "bea"));
         await application.Kit.RunRemindersAsync();
 
@@ -148,11 +149,10 @@ public sealed class HostedAggregateTests : IDisposable
         await using (var mixed = await StartAsync(TakeOver, AddLessons))
         {
             var lessons = ActorRegistry.For(mixed.System).Get<Lesson>();
-            await lessons.AskEntityAsync<Seats>(To(new Book("ann")), Patience.Limit);
+            await lessons.Ask<Seats>(To(new Book("ann")), Patience.Limit);
             await lessons.Ask<string>(To(new Trim()), Patience.Limit);
-            await lessons.AskEntityAsync<Seats>(
-                To(new Book("bea")), new EntityCommandId("k"), Patience.Limit);
-            await lessons.AskEntityAsync<Seats>(To(new BookLater("di")), Patience.Limit);
+            await lessons.Ask<Seats>(To(new BookLater("di")), Patience.Limit);
+            await EntityWrites.StoreAsync(mixed.System, "lesson-yoga", known: 2, "k", new SeatBooked("bea"));
 
             var refusal = await Assert.ThrowsAsync<AggregateCallException>(
                 () => mixed.ClientOf<Course>().ExecuteAsync("yoga", new Book("cy")));
@@ -170,7 +170,7 @@ public sealed class HostedAggregateTests : IDisposable
 
         Assert.Equal(AggregateFailure.DoneWithoutAnswer, retry.Failure);
         Assert.Equal(
-            ["ann", "bea", "waiting", "cy", "di"], await courses.QueryAsync("yoga", new GetGuests()));
+            ["ann", "waiting", "bea", "cy", "di"], await courses.QueryAsync("yoga", new GetGuests()));
 
         static void TakeOver(AggregateOptions options) =>
             (options.Region, options.IdPrefix) = (Lesson.Region, "lesson-");

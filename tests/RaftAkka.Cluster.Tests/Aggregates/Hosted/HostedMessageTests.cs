@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Cluster.Hosting;
-using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,18 +32,16 @@ public sealed class HostedMessageTests : IDisposable
     private readonly Depot _depot = new();
 
     [Fact]
-    public async Task The_kit_passes_back_offs_within_its_time_for_aggregates_and_entities()
+    public async Task The_kit_passes_back_offs_within_its_time()
     {
         await using var application = await StartAsync();
         var (couriers, start) = (application.ClientOf<Courier>(), application.Kit.Now);
         await couriers.ExecuteAsync("ann", To("bob", new("tea", Failures: 3), new("jam", Failures: 1)));
-        await couriers.ExecuteAsync("ann", new Dispatch(Locker.Region, "7", [new("oil", 2), new("egg")]));
         await couriers.ExecuteAsync("bob", new DeliverIn(TimeSpan.FromSeconds(20)));
 
         await application.Kit.RunRemindersAsync(TimeSpan.FromMinutes(2), Patience.Limit);
 
         Assert.Equal(["later 1", "tea 4", "jam 2"], await couriers.QueryAsync("bob", new GetDelivered()));
-        Assert.Equal((3, 1), (_depot.RunsOf("oil"), _depot.RunsOf("egg")));
         Assert.Equal(start.AddMinutes(2), application.Kit.Now);
     }
 
@@ -237,9 +233,7 @@ public sealed class HostedMessageTests : IDisposable
         }),
         akka =>
         {
-            akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend).WithShardRegion<Locker>(
-                Locker.Region, id => Props.Create(() => new Locker(id, _depot)),
-                HashCodeMessageExtractor.Create(1, _ => null), new ShardOptions());
+            akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
             if (mend is not null) akka.WithEventMender(mend);
         });
 

@@ -6,7 +6,6 @@ using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence;
 using RaftAkka.Testing;
@@ -116,7 +115,7 @@ public sealed class SharedPrefixTests : IDisposable
 
     private static Task<Seats> BookAsync(AggregateApplication application, string lesson) =>
         ActorRegistry.For(application.System).Get<Lesson>()
-            .AskEntityAsync<Seats>(new ShardingEnvelope(lesson, new Book("ann")), Patience.Limit);
+            .Ask<Seats>(new ShardingEnvelope(lesson, new Book("ann")), Patience.Limit);
 
     private Task<AggregateApplication> StartAsync(string? region, bool isServer = true) =>
         AggregateApplication.StartAsync(

@@ -8,7 +8,6 @@ using Akka.Streams.Dsl;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates;
-using RaftAkka.Cluster.Entities;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Tests.Entities;
 using RaftAkka.Testing.Disks;
@@ -68,7 +67,7 @@ public sealed class StartAndClockTests : IDisposable
         await application.Kit.AdvanceAsync(TimeSpan.FromDays(3));
         await application.ClientOf<Desk>().ExecuteAsync("later", new Trade(Side.Buy));
         await system.ActorOf(Props.Create(() => new Lesson("later")))
-            .AskEntityAsync<Seats>(new Book("ann"), Patience.Limit);
+            .Ask<Seats>(new Book("ann"), Patience.Limit);
         RaftProjections.Get(system).Start("copies", (envelope, context) =>
         {
             if (envelope.PersistenceId == "desk-later") context.Emit("copy", envelope.Event);

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using RaftAkka.Cluster.ValueChecks;
 
-namespace RaftAkka.Cluster.Tests.Entities;
+namespace RaftAkka.Cluster.Tests.Aggregates.Releases;
 
 public sealed class StateShapeTests
 {

@@ -3,7 +3,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Typed;
 
-namespace RaftAkka.Cluster.Capturing;
+namespace RaftAkka.Cluster.ValueChecks;
 
 /// <summary>Recognizes an event or a message that alone exceeds the limit of a write.</summary>
 internal static class HugePayloads
@@ -22,15 +22,5 @@ internal static class HugePayloads
                 || serializer.GetType().Namespace?.Split('.')[0] == nameof(Akka))
                 ? length
                 : null;
-    }
-
-    /// <summary>Serializes it to find out.</summary>
-    /// <exception cref="Exception">The serializer has thrown it.</exception>
-    public static bool IsHuge(object payload, Payloads payloads)
-    {
-        if (payload is Tagged tagged) return IsHuge(tagged.Payload, payloads);
-
-        using var head = new Packer();
-        return payloads.Write(head, payload).Length > JournalLimits.WriteBytesMax;
     }
 }

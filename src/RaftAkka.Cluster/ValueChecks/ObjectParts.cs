@@ -4,7 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Akka.Actor;
 
-namespace RaftAkka.Cluster.Capturing;
+namespace RaftAkka.Cluster.ValueChecks;
 
 /// <summary>Lists what an application's object holds: a collection's items, or else its fields.</summary>
 internal static class ObjectParts
@@ -18,20 +18,6 @@ internal static class ObjectParts
     public static bool IsPlain([NotNullWhen(false)] object? value) =>
         value is null or string or IActorRef || LayoutOf(value).IsPlain;
 
-    /// <summary>Whether it may hold more than its parts, like an application's class of collection.</summary>
-    public static bool MayHoldMore(object value) => LayoutOf(value).MayHoldMore;
-
-    /// <summary>Whether the parts of two objects mean the same, so that they can be compared.</summary>
-    public static bool AreAlike(object one, object other) =>
-        one.GetType() == other.GetType() || (LayoutOf(one).IsCollection && LayoutOf(other).IsCollection);
-
-    /// <summary>Whether it is a LINQ query over objects, which computes its items at each use.</summary>
-    public static bool IsQuery(object value) =>
-        value is IEnumerator && value.GetType().Assembly == typeof(Enumerable).Assembly;
-
-    /// <returns>The fields that hold its parts; null for a collection.</returns>
-    public static FieldInfo[]? FieldsOf(object value) => LayoutOf(value).Fields;
-
     /// <returns>Null if it does not show them, or has more than that many.</returns>
     public static object?[]? Of(object value, int countMax)
     {
@@ -43,7 +29,7 @@ internal static class ObjectParts
     }
 
     /// <returns>Null if they cannot be read.</returns>
-    public static object?[]? ItemsOf(IEnumerable collection, int countMax)
+    private static object?[]? ItemsOf(IEnumerable collection, int countMax)
     {
         try
         {
@@ -61,8 +47,7 @@ internal static class ObjectParts
     {
         if (type.IsEnum || (type is { IsValueType: true, IsGenericType: false, Namespace: nameof(System) }))
             return new Layout { IsPlain = true };
-        if (type.GetInterfaces().Any(IsCollection))
-            return new Layout { IsCollection = true, MayHoldMore = !type.IsArray && !IsOfPlatform(type) };
+        if (type.GetInterfaces().Any(IsCollection)) return new Layout { IsCollection = true };
 
         // Reading a lazy sequence may use it up. The platform's classes lead to all of the process.
         if (type.IsAssignableTo(typeof(IEnumerable)) || type.IsAssignableTo(typeof(Delegate)))
@@ -70,11 +55,9 @@ internal static class ObjectParts
         if (!type.IsValueType && IsOfPlatform(type)) return new Layout();
 
         var fields = new List<FieldInfo>();
-        var level = type;
-        for (; level == type || !IsOfPlatform(level); level = level.BaseType!)
+        for (var level = type; level == type || !IsOfPlatform(level); level = level.BaseType!)
             fields.AddRange(level.GetFields(OwnFields));
-        var hasPlainBase = level == typeof(object) || level == typeof(ValueType);
-        return new Layout { Fields = [.. fields], MayHoldMore = !hasPlainBase };
+        return new Layout { Fields = [.. fields] };
     }
 
     private static bool IsCollection(Type contract) =>
@@ -90,8 +73,6 @@ internal static class ObjectParts
         public bool IsPlain { get; init; }
 
         public bool IsCollection { get; init; }
-
-        public bool MayHoldMore { get; init; }
 
         /// <summary>Null for a type whose fields are not read.</summary>
         public FieldInfo[]? Fields { get; init; }

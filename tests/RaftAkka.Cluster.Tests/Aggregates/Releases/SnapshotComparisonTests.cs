@@ -1,11 +1,11 @@
 using System.Text;
 using Akka.Actor;
-using RaftAkka.Cluster.Entities;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Typed;
 
-namespace RaftAkka.Cluster.Tests.Entities;
+namespace RaftAkka.Cluster.Tests.Aggregates.Releases;
 
 /// <summary>A class whose name ends with "Before" stands for an earlier form of the state.</summary>
 public sealed class SnapshotComparisonTests(SnapshotComparisonTests.Systems systems)
@@ -40,13 +40,15 @@ public sealed class SnapshotComparisonTests(SnapshotComparisonTests.Systems syst
         Assert.Contains("Cart.Tags", Compare(format, stored, new Cart(["a"], new() { ["x"] = new(1) })));
     }
 
-    [Theory, MemberData(nameof(Formats))]
-    public void So_is_a_renamed_member_another_type_or_an_unreadable_one(Format format)
-    {
+    // Typed values do not even read such a snapshot.
+    [Theory]
+    [InlineData(Format.Json), InlineData(Format.JsonThenTyped)]
+    public void So_is_a_renamed_member(Format format) =>
         Assert.NotNull(Compare(format, new FeeBefore(5), new Fee(5)));
-        Assert.Contains("the replay gives", Compare(format, new Line(5), new Fee(5)));
-        Assert.Contains("cannot be compared", Compare(format, new GoneBefore(), new Fee(5)));
-    }
+
+    [Theory, MemberData(nameof(Formats))]
+    public void So_is_another_class(Format format) =>
+        Assert.Equal("its class", Compare(format, new Line(5), new Fee(5)));
 
     [Theory, MemberData(nameof(Formats))]
     public void A_member_that_is_stored_under_another_name_is_not_taken_for_a_new_one(Format format) =>
@@ -69,8 +71,8 @@ public sealed class SnapshotComparisonTests(SnapshotComparisonTests.Systems syst
             .Text(Renamed(Akka.Serialization.Serialization.ManifestFor(serializer, stored)));
         var payload = Renamed(Encoding.UTF8.GetString(serializer.ToBinary(stored)));
         byte[] content = [.. head.Written, .. Encoding.UTF8.GetBytes(payload)];
-        return SnapshotComparison.FindDisagreement(
-            new UnreadSnapshot(SnapshotLabel.None, content, new Payloads(reader, null)), replayed);
+        var snapshot = new UnreadSnapshot(content, new Payloads(reader, null));
+        return SnapshotComparison.FindDifference(snapshot, snapshot.Read(), replayed);
     }
 
     public sealed class Systems : IDisposable
@@ -102,8 +104,6 @@ public sealed class SnapshotComparisonTests(SnapshotComparisonTests.Systems syst
     internal sealed record FeeBefore(int Sum);
 
     internal sealed record Fee(int Amount = 0);
-
-    internal sealed record GoneBefore;
 
     internal sealed record Aliased([property: Newtonsoft.Json.JsonProperty("a")] int Amount);
 
