@@ -21,7 +21,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CleanUpInterval = TimeSpan.FromSeconds(5);
 
-    // A server of 0.4.0 logs a warning for a poll that it does not know.
+    // The rights of a role rarely change, so a refused poll is seldom repeated.
     private static readonly TimeSpan RefusedPollDelay = TimeSpan.FromMinutes(1);
 
     // Without the poll, a node checks 200 entities a second on average.
@@ -133,7 +133,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
         }
     }
 
-    // Returns null if the server refuses the poll, as those of 0.4.0 do.
+    // Returns null if the poll fails, or if the role of this client may not send it.
     private async Task<EraseNews?> PollAsync(long after)
     {
         try
