@@ -61,8 +61,8 @@ internal sealed class GroupFinder : IAsyncDisposable
 
         // A command that covers only the journal could leave a group out, for example of a backup.
         throw ToolException.Failed(
-            "The servers do not name their groups, so they run a release before 0.8.0. "
-            + OldReleases.Advice);
+            "The servers do not name their groups. If they are starting, try again. Otherwise they run a "
+            + $"release before 0.8.0. {OldReleases.Advice}");
     }
 
     /// <summary>

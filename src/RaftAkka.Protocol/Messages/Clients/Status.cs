@@ -126,7 +126,7 @@ public sealed record ServerStatus(
 
     internal ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
 
-    /// <summary>A release level that all members have. The etcd endpoint of 0.8.0 waits for it.</summary>
+    /// <summary>A release level that all members have. An endpoint of 0.8.0 waits for it.</summary>
     internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.V080;
 
     /// <summary>Whether the status proves a release before 0.8.0.</summary>
