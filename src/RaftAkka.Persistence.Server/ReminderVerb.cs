@@ -36,7 +36,7 @@ internal sealed class ReminderVerb(ToolConsole console)
 
     private readonly Option<bool> _keepMessages = new("--keep-messages")
     {
-        Description = "Cancel only timers, and spare the pending messages from aggregates and entities.",
+        Description = "Cancel only timers, and spare the pending messages from aggregates.",
     };
 
     private readonly Option<bool> _yes = new("--yes")
@@ -78,7 +78,7 @@ internal sealed class ReminderVerb(ToolConsole console)
         "Lists the pending reminders. Each line has these tab-separated fields: recipient, key, due time, "
             + "interval, unacknowledged attempts, manifest and payload. 'reminders cancel RECIPIENT [KEY]' "
             + "cancels all of the recipient's reminders, or only those with the given key. The pending "
-            + "messages from aggregates and entities are stored as reminders, whose keys begin with $from/. "
+            + "messages from aggregates are stored as reminders, whose keys begin with $from/. "
             + "A cancel without a key also drops them, unless you pass --keep-messages. To list "
             + "reminders, you do not need to know the cluster's name. The name is checked only if you give "
             + "one with --cluster or in the --config file. Exit status 0: done; 1: no journal, or nothing to "
