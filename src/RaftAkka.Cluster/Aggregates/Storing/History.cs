@@ -89,17 +89,6 @@ internal sealed class History
     public Task<Page> ReadPageAsync(long after) =>
         Journal.QueryAsync(new ReadPage(Source.Id, _name, after, long.MaxValue), default);
 
-    /// <summary>Whether an aggregate, and no actor, has written the event with a number.</summary>
-    public async Task<bool> HasAggregateWrittenAsync(long number)
-    {
-        if (number == 0) return false;
-
-        var page = await Journal.QueryAsync(new ReadPage(Source.Id, _name, number - 1, number), default)
-            .ConfigureAwait(false);
-        foreach (var (_, record) in page.ReadItems()) return EventCodec.IsOfAggregate(record.Span);
-        return false;
-    }
-
     /// <summary>
     /// Where a replay without a usable snapshot begins: at one that a takeover has kept, or else at the first
     /// event.

@@ -16,9 +16,13 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// <param name="snapshot">It has no label and no verdict.</param>
 internal sealed class SnapshotTakeover(StoringServices services, History history, StoredSnapshot snapshot)
 {
-    private const string ToKeep =
-        $"let the aggregate's option {nameof(AggregateOptions.OnSnapshotConflict)} return "
-        + nameof(SnapshotChoice.KeepSnapshot);
+    private const string Choose = $"let the option {nameof(AggregateOptions.OnSnapshotConflict)} return";
+    private const string ToKeep = $"{Choose} {nameof(SnapshotChoice.KeepSnapshot)}";
+    private const string ToTakeReplay =
+        $"To take the replay's state, {Choose} {nameof(SnapshotChoice.TakeReplay)}.";
+
+    /// <summary>Whether the snapshot is still in doubt after the run, so no newer one may hide it.</summary>
+    public bool IsUndecided { get; private set; }
 
     private long Number => snapshot.SequenceNr;
 
@@ -30,25 +34,32 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
             return await KeepAsync().ConfigureAwait(false);
 
         var doubt = await FindDoubtAsync(replayed).ConfigureAwait(false);
-        switch (doubt is null ? SnapshotChoice.TakeReplay : await ChooseAsync().ConfigureAwait(false), doubt)
+        if (doubt is null)
+        {
+            await ConfirmAsync().ConfigureAwait(false);
+            return new ReplayStart(replayed, Number);
+        }
+
+        switch (await ChooseAsync().ConfigureAwait(false), doubt)
         {
             case (SnapshotChoice.KeepSnapshot, _):
                 return await KeepAsync().ConfigureAwait(false);
             case (SnapshotChoice.TakeReplay, _):
-                await SupersedeAsync().ConfigureAwait(false);
+                await RecordAsync(SnapshotVerdict.Superseded).ConfigureAwait(false);
                 break;
             case (_, Contradiction contradiction):
                 throw new UnusableHistoryException(
                     $"An actor or an import has left snapshot {Number}, which differs from the replay of the "
                     + $"events in {contradiction.Member}.",
-                    $"Nothing is changed. To keep the snapshot's state, {ToKeep}. To take the replay's "
-                    + $"state, let it return {nameof(SnapshotChoice.TakeReplay)}.",
+                    $"Nothing is changed. To keep the snapshot's state, {ToKeep}. {ToTakeReplay}",
                     cause: null);
             case (_, NotComparable other):
+                IsUndecided = true;
                 services.Warnings.Add(
                     LogId.AggregateSnapshotProblem,
-                    $"The {services.Type.Describe(history.Id)} replays all events, as it cannot compare "
-                    + $"snapshot {Number} of an actor or an import with them: {other.Reason}");
+                    $"The {services.Type.Describe(history.Id)} replays all events at each load, as it cannot "
+                    + $"compare snapshot {Number} of an actor or an import with them: {other.Reason} To have "
+                    + $"it compared, deploy a state that reads it. {ToTakeReplay}");
                 break;
         }
 
@@ -76,7 +87,7 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
     private async Task<Doubt?> FindDoubtAsync(object replayed)
     {
         // An export drops the label of an aggregate's own snapshot, which is only a cache.
-        if (await history.HasAggregateWrittenAsync(Number).ConfigureAwait(false)) return null;
+        if (await services.HasAggregateWrittenAsync(history.Id, Number).ConfigureAwait(false)) return null;
 
         await services.Scheduler.Switch();
         object stored;
@@ -137,7 +148,7 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
         return start;
     }
 
-    private async Task SupersedeAsync()
+    private async Task ConfirmAsync()
     {
         try
         {

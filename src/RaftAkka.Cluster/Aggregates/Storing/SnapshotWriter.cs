@@ -51,8 +51,12 @@ internal sealed class SnapshotWriter(StoringServices services)
         var (type, journal) = (services.Type, services.Journal);
         try
         {
-            var metadata = new SnapshotMetadata(
-                type.PersistenceIdOf(id), state.Highest, services.Scheduler.Clock.GetUtcNow().UtcDateTime);
+            // An export drops labels, and a snapshot at an actor's event would then pass for the actor's.
+            var time = await services.HasAggregateWrittenAsync(id, state.Highest).ConfigureAwait(false)
+                ? services.Scheduler.Clock.GetUtcNow().UtcDateTime
+                : new DateTime((long)SnapshotVerdict.Superseded, DateTimeKind.Utc);
+            await services.Scheduler.Switch();
+            var metadata = new SnapshotMetadata(type.PersistenceIdOf(id), state.Highest, time);
             await SnapshotCalls.SaveBytesAsync(journal, metadata, Encode(state), default, state.KnownOffset)
                 .ConfigureAwait(false);
             var older = new SnapshotRange(state.Snapshot.ReplaceableFrom, state.Highest - 1);

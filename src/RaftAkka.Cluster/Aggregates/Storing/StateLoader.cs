@@ -136,14 +136,18 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     {
         var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
         var value = await history.ReplayAsync(initial, 0, history.Highest, first).ConfigureAwait(false);
-        return history.StateOf(value, mark: default);
+
+        // A server of 0.8.0 does not tell of a snapshot before the first event, which must stay.
+        return history.StateOf(value, new SnapshotMark(0, ReplaceableFrom: 1, NextSave: default));
     }
 
-    private static async Task<CommittedState> ReplayFromAsync(
-        History history, Task<ReplayStart> finding, SnapshotMark mark)
+    private async Task<CommittedState> ReplayInPlaceOfAsync(
+        History history, StoredSnapshot snapshot, SnapshotMark mark)
     {
-        var (start, after) = await finding.ConfigureAwait(false);
+        var takeover = snapshot.AwaitsVerdict ? new SnapshotTakeover(services, history, snapshot) : null;
+        var (start, after) = await (takeover?.RunAsync() ?? history.FindStartAsync()).ConfigureAwait(false);
         var value = await history.ReplayAsync(start, after, history.Highest).ConfigureAwait(false);
+        if (takeover is { IsUndecided: true }) mark = mark with { ReplaceableFrom = long.MaxValue };
 
         // The load must confirm that no event has come under a snapshot that is ahead of the last one.
         return history.StateOf(value, after > history.Highest ? mark with { SequenceNr = after } : mark);
@@ -189,12 +193,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         var isReplaceable = label == Type.Label || (label != SnapshotLabel.None && !isNeeded);
         var mark = new SnapshotMark(0, isReplaceable ? number : number + 1, NextSave: default);
         if ((label != Type.Label && !isNeeded) || ReadState(history.Id, snapshot, isNeeded) is not { } value)
-        {
-            var start = snapshot.AwaitsVerdict
-                ? new SnapshotTakeover(services, history, snapshot).RunAsync()
-                : history.FindStartAsync();
-            return await ReplayFromAsync(history, start, mark).ConfigureAwait(false);
-        }
+            return await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false);
 
         if (label != Type.Label)
             services.Warnings.Add(
@@ -244,7 +243,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
 
         if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value)
             return failure is null
-                ? await ReplayFromAsync(history, history.FindStartAsync(), mark).ConfigureAwait(false)
+                ? await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false)
                 : throw failure;
 
         value = await history.ReplayAsync(value, number, history.Highest, page).ConfigureAwait(false);
@@ -269,7 +268,9 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     {
         try
         {
-            return snapshot.ReadState(services);
+            return snapshot.Stamp.Label == Type.Label
+                ? snapshot.ReadState(services)
+                : snapshot.ReadActorsState(services);
         }
         catch (Exception e) when (!MemoryLack.HasCaused(e))
         {

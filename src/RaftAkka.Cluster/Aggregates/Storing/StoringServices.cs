@@ -1,6 +1,9 @@
+using System.Text;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
@@ -22,4 +25,16 @@ internal sealed record StoringServices(
 
     /// <summary>Whether a caller may wait for the replay of a history with this last number.</summary>
     public bool IsShort(long highest) => highest <= ShortHistoryMax;
+
+    /// <summary>Whether an aggregate, and no actor, has written an id's event with a number.</summary>
+    public async Task<bool> HasAggregateWrittenAsync(string id, long number)
+    {
+        if (number == 0) return false;
+
+        var name = Encoding.UTF8.GetBytes(Type.PersistenceIdOf(id));
+        var page = await Journal.QueryAsync(new ReadPage(Source.Id, name, number - 1, number), default)
+            .ConfigureAwait(false);
+        foreach (var (_, record) in page.ReadItems()) return EventCodec.IsOfAggregate(record.Span);
+        return false;
+    }
 }

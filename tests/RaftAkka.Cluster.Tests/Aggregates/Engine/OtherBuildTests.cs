@@ -21,6 +21,10 @@ public sealed class OtherBuildTests : CartTest
 
     private string? Difference => Services.Warnings.FindRecent(LogId.AggregateStateReplaced);
 
+    // The save of a snapshot reads only its last event.
+    private IEnumerable<ReadPage> PagesOfReplays =>
+        Link.Requests.OfType<ReadPage>().Where(page => page.To == long.MaxValue);
+
     [Fact]
     public void A_short_history_is_replayed_before_it_serves_and_only_once()
     {
@@ -198,7 +202,7 @@ public sealed class OtherBuildTests : CartTest
         var first = Link.HoldNext<ReadPage>();
 
         Assert.All(ids, id => Assert.Equal("x", ItemsOf(id)[0]));
-        Assert.Single(Link.Requests.OfType<ReadPage>());
+        Assert.Single(PagesOfReplays);
         Do(first);
 
         Assert.All(ids, id => Assert.Equal("X", ItemsOf(id)[0]));
@@ -229,7 +233,7 @@ public sealed class OtherBuildTests : CartTest
         ItemsOf();
 
         Pass(seconds: 9);
-        Assert.Empty(Link.Requests.OfType<ReadPage>());
+        Assert.Empty(PagesOfReplays);
         Pass(seconds: 2);
 
         Assert.Equal(Loud, ItemsOf());

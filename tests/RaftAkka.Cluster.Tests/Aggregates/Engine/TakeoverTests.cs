@@ -129,11 +129,35 @@ public sealed class TakeoverTests : CopyTest
         Assert.Equal(["A", "B", "C"], After<LoudCart>());
     }
 
+    [Theory]
+    [InlineData(SnapshotChoice.Fail), InlineData(SnapshotChoice.KeepSnapshot)]
+    public void So_is_one_that_the_aggregate_has_saved_at_an_actors_event(SnapshotChoice choice)
+    {
+        ActorStores("a", "b", "c");
+        ItemsOf();
+        Assert.Equal(1, DropLabels());
+        Choose(choice);
+
+        Assert.Equal(["A", "B", "C"], After<LoudCart>());
+    }
+
     [Fact]
-    public void A_state_is_kept_only_if_the_journal_has_recorded_that()
+    public void A_snapshot_of_a_class_with_another_name_stands_for_deleted_events()
+    {
+        ActorStores("a");
+        ActorSaves(new Trolley(["gift", "a"]));
+        Journal.Apply(new DeleteEvents(Ann, 1));
+
+        Assert.Equal(["gift", "a"], ItemsOf());
+        Assert.Equal(["gift", "a"], End(At(1)));
+    }
+
+    [Theory]
+    [InlineData(SnapshotChoice.KeepSnapshot, 3), InlineData(SnapshotChoice.TakeReplay, 2)]
+    public void A_choice_serves_only_when_the_journal_has_recorded_it(SnapshotChoice choice, int count)
     {
         LeaveGift();
-        Choose(SnapshotChoice.KeepSnapshot);
+        Choose(choice);
         Link.BeforeNext<StoreSnapshot>(() => throw new CommandNotAppliedException("No leader."));
 
         var items = Ask(new GetItems());
@@ -141,7 +165,7 @@ public sealed class TakeoverTests : CopyTest
         Assert.False(items.IsCompleted);
         Pass(seconds: 5);
 
-        Assert.Equal(["gift", "a", "b"], End(items));
+        Assert.Equal(count, End(items).Count);
     }
 
     [Fact]
@@ -237,15 +261,20 @@ public sealed class TakeoverTests : CopyTest
     }
 
     [Fact]
-    public void A_snapshot_that_the_state_cannot_hold_proves_nothing_and_stays()
+    public void A_snapshot_that_the_state_cannot_hold_proves_nothing_and_stays_the_newest()
     {
         ActorStores("a");
         ActorSaves(new Gift("x"));
         var header = Newest().Header;
 
-        Assert.Equal(["a"], ItemsOf());
-        Assert.Matches("cannot compare snapshot 1", Problem);
+        AddEach("b", "c", "d");
+
+        Assert.Equal(["a", "b", "c", "d"], ItemsOf());
+        Assert.Matches("cannot compare snapshot 1.*TakeReplay", Problem);
         Assert.Equal(header, Newest().Header);
+        Choose(SnapshotChoice.TakeReplay);
+        After<Cart>();
+        Assert.Equal(4, Newest().Header?.SequenceNr);
     }
 
     [Fact]
