@@ -15,9 +15,9 @@ internal sealed class BufferingHandler(HttpMessageHandler inner) : DelegatingHan
         (SilenceWatch.Current ?? new SilenceWatch(Timeout.InfiniteTimeSpan))
             .RunAsync((onProgress, token) => ExchangeAsync(request, onProgress, token), cancellationToken);
 
-    // Every listing has a query.
+    // The SDK names this operation in the query.
     private static bool AsksForObject(HttpRequestMessage request) =>
-        request.Method == HttpMethod.Get && request.RequestUri!.Query.Length == 0;
+        request.RequestUri!.Query == "?x-id=GetObject";
 
     private static async Task CopyAsync(
         HttpContent from, Stream to, Action onProgress, CancellationToken token)
