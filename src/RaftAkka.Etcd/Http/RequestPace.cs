@@ -29,11 +29,18 @@ internal sealed class RequestPace(PipeScheduler pool)
             pool.Schedule(places => ((SemaphoreSlim)places!).Release(ReturnedAtOnce), Places);
     }
 
+    private Task AfterQueuedRequestsAsync()
+    {
+        var reached = new TaskCompletionSource();
+        pool.Schedule(state => ((TaskCompletionSource)state!).SetResult(), reached);
+        return reached.Task;
+    }
+
     private sealed class Reader(PipeReader input, RequestPace pace, Action onHeaders) : PipeReader
     {
         private const int PrefaceBytes = 24;
         private const int FrameHeadBytes = 9;
-        private const byte HeadersType = 1;
+        private const byte HeadersType = 1, ResetType = 3;
 
         private ReadOnlySequence<byte> _unread;
 
@@ -43,6 +50,9 @@ internal sealed class RequestPace(PipeScheduler pool)
         // The requests that have passed since Kestrel last took all. Each counts with the largest headers.
         private int _requests;
 
+        // Whether a request has passed that may still wait in the pool's queue.
+        private bool _mayBeQueued;
+
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
         {
@@ -50,8 +60,18 @@ internal sealed class RequestPace(PipeScheduler pool)
             {
                 var read = await input.ReadAsync(cancellationToken);
                 _unread = read.Buffer;
-                while (NextFrame() is var (length, isHeaders))
+                while (NextFrame() is var (length, type))
                 {
+                    // Kestrel skips a request that is reset in the queue. The endpoint could then not drop
+                    // its headers, and the connection would pay for them for good.
+                    if (type == ResetType && _mayBeQueued)
+                    {
+                        if (_passed > 0) return PassedPartOf(read);
+                        await pace.AfterQueuedRequestsAsync();
+                        _mayBeQueued = false;
+                    }
+
+                    var isHeaders = type == HeadersType;
                     if (isHeaders && (_requests == QueuedMax || !pace.Places.Wait(0, CancellationToken.None)))
                     {
                         if (_passed > 0) return PassedPartOf(read);
@@ -62,6 +82,7 @@ internal sealed class RequestPace(PipeScheduler pool)
                     if (!isHeaders) continue;
 
                     _requests++;
+                    _mayBeQueued = true;
                     pace.OnTaken();
                     onHeaders();
                 }
@@ -96,12 +117,12 @@ internal sealed class RequestPace(PipeScheduler pool)
             _passed >= _unread.Length ? read : new(_unread.Slice(0, _passed), read.IsCanceled, false);
 
         // RFC 9113, 4.1. Null if the frame's head has not arrived yet.
-        private (int Length, bool IsHeaders)? NextFrame()
+        private (int Length, byte Type)? NextFrame()
         {
             if (_unread.Length - _passed < FrameHeadBytes) return null;
 
             var head = new SequenceReader<byte>(_unread.Slice(_passed));
-            return head.TryReadBigEndian(out int start) ? (start >>> 8, (byte)start == HeadersType) : null;
+            return head.TryReadBigEndian(out int start) ? (start >>> 8, (byte)start) : null;
         }
     }
 }
