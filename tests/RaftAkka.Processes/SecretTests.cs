@@ -68,7 +68,10 @@ public sealed class SecretTests : IDisposable
         Assert.Equal((0, 0, "v", 2), (put.Status, got.Status, got.Out, mistyped.Status));
         Assert.Contains($"{Variable} is not a secret: it has 81", mistyped.Error, StringComparison.Ordinal);
         Assert.Contains(Naming(right, wrong), refused.Out + refused.Error, StringComparison.Ordinal);
-        await node.ComplainsAsync(Naming(wrong, right));
+
+        // The tool refuses the node before it shows its own certificate, so the node knows one fingerprint.
+        await node.ComplainsAsync(
+            $"may not trust the secret with which this process signs ({right.Fingerprint})");
         Assert.DoesNotMatch(
             $"{secret[10..42]}|{_other[10..42]}", $"{node.Out}{node.Error}{refused}{put}{got}{mistyped}");
 

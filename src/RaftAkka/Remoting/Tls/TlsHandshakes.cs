@@ -153,11 +153,11 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     }
 
     // The cryptographic library's own messages do not name a cause.
-    private static string Explain(Exception e) => e.GetBaseException() switch
+    private string Explain(Exception e) => e.GetBaseException() switch
     {
         SocketException { SocketErrorCode: SocketError.ConnectionReset } or IOException =>
             "it closed the connection during the TLS handshake. Either it does not use TLS, or it refused this process's certificate; its "
             + "log says why",
-        var cause => $"the TLS handshake failed ({cause.Message.TrimEnd('.')}). The other side may not use TLS",
+        var cause => $"the TLS handshake failed ({cause.Message.TrimEnd('.')}). The other side may not use TLS. {DescribeRefusal()}",
     };
 }
