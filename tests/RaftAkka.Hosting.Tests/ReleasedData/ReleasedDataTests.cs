@@ -98,6 +98,7 @@ public sealed class ReleasedDataTests
     }
 
     [Theory, InlineData("460a43d6"), InlineData("16e8e4ab")]
+    [InlineData("1783075d"), InlineData("4fad736b"), InlineData("513d23fc")]
     public async Task An_old_view_is_built_again_with_the_same_rows(string release)
     {
         using var fixture = new Fixture(release, "journal-views");
@@ -106,21 +107,8 @@ public sealed class ReleasedDataTests
 
         var view = await fixture.Scenario.Read(cluster);
 
-        // Those releases made their fingerprints of other parts of the model. Each build has its own name.
+        // Those releases had an earlier major version of EF Core. Each build has its own name.
         Assert.Contains(FilesOfViews(fixture), other => other != file);
-        Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
-    }
-
-    [Theory, InlineData("1783075d"), InlineData("4fad736b"), InlineData("513d23fc")]
-    public async Task A_view_of_0_6_0_or_later_keeps_its_file(string release)
-    {
-        using var fixture = new Fixture(release, "journal-views");
-        var file = Assert.Single(FilesOfViews(fixture));
-        await using var cluster = fixture.Start("released", fixture.Servers);
-
-        var view = await fixture.Scenario.Read(cluster);
-
-        Assert.Equal([file], FilesOfViews(fixture));
         Assert.Equal(fixture.Told[Library.Rows], view[Library.Rows]);
     }
 
