@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
-using RaftAkka.Client;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
@@ -20,12 +19,6 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CleanUpInterval = TimeSpan.FromSeconds(5);
-
-    // The rights of a role rarely change, so a refused poll is seldom repeated.
-    private static readonly TimeSpan RefusedPollDelay = TimeSpan.FromMinutes(1);
-
-    // Without the poll, a node checks 200 entities a second on average.
-    private static readonly TimeSpan PausePerCheck = TimeSpan.FromMilliseconds(5);
 
     private static readonly ParallelOptions Checks = new() { MaxDegreeOfParallelism = 64 };
 
@@ -111,9 +104,8 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
         {
             try
             {
-                after = await PollAsync(after).ConfigureAwait(false) is { } news
-                    ? await HandleAsync(news).ConfigureAwait(false)
-                    : await FollowWithoutPollAsync(after).ConfigureAwait(false);
+                var news = await journal().PollAsync(new PollErases(after), default).ConfigureAwait(false);
+                after = await HandleAsync(news).ConfigureAwait(false);
             }
             catch (Exception e)
             {
@@ -131,35 +123,6 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
                 if (!_isFollowing) return;
             }
         }
-    }
-
-    // Returns null if the poll fails, or if the role of this client may not send it.
-    private async Task<EraseNews?> PollAsync(long after)
-    {
-        try
-        {
-            return await journal().PollAsync(new PollErases(after), default).ConfigureAwait(false);
-        }
-        catch (RaftClientException e) when (e is QueryFailedException or NotPermittedException)
-        {
-            return null;
-        }
-    }
-
-    // An erase uses up an offset, so nothing was erased while the journal's end stands still.
-    private async Task<long> FollowWithoutPollAsync(long after)
-    {
-        for (var since = Stopwatch.StartNew(); since.Elapsed < RefusedPollDelay;)
-        {
-            var all = Take(through: 0, fingerprints: null);
-            await Task.Delay(RetryDelay + (all.Count * PausePerCheck)).ConfigureAwait(false);
-            if (all is not [var any, ..]) break;
-
-            var last = (await journal().GapsAsync(default, any.Name).ConfigureAwait(false)).LastOffset;
-            if (last != after) after = await HandleAsync(new(last, Fingerprints: null)).ConfigureAwait(false);
-        }
-
-        return after;
     }
 
     private async Task<long> HandleAsync(EraseNews news)

@@ -12,12 +12,12 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Cluster.Tests.Erasing;
 
 [Needs(Need.RealTime | Need.Sockets)]
-public sealed class EraseWithOldServersTests(ShardingSystem node) : IClassFixture<ShardingSystem>
+public sealed class FailedErasePollTests(ShardingSystem node) : IClassFixture<ShardingSystem>
 {
     [Fact]
-    public async Task A_node_whose_poll_is_refused_checks_its_entities_itself()
+    public async Task A_node_repeats_a_failed_poll_and_then_restarts_the_erased_entity()
     {
-        var journal = new JournalClient(new WithoutPolls(RaftPersistence.Get(node.Sys).GetClient()));
+        var journal = new JournalClient(new FailingOnce(RaftPersistence.Get(node.Sys).GetClient()));
         await node.Sys.ActorOf(WordBook.Props("a")).Ask<string>(new WordBook.Write("old"), Patience.Limit);
 
         // The entity has another id, so that only the watch of this test takes it for "a".
@@ -44,8 +44,10 @@ public sealed class EraseWithOldServersTests(ShardingSystem node) : IClassFixtur
         return history!;
     }
 
-    private sealed class WithoutPolls(IRaftClient raft) : IRaftClient
+    private sealed class FailingOnce(IRaftClient raft) : IRaftClient
     {
+        private bool _hasFailed;
+
         public Task<ReadOnlyMemory<byte>> ExecuteAsync(
             ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
             raft.ExecuteAsync(command, timeout, cancellationToken);
@@ -57,6 +59,8 @@ public sealed class EraseWithOldServersTests(ShardingSystem node) : IClassFixtur
 
         public Task<ReadOnlyMemory<byte>> LongPollAsync(
             ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-            throw new QueryFailedException("the request has the unknown kind 52.0");
+            Interlocked.Exchange(ref _hasFailed, true)
+                ? raft.LongPollAsync(query, consistency, cancellationToken)
+                : throw new QueryFailedException("No leader.");
     }
 }
