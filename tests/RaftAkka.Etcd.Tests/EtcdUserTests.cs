@@ -305,7 +305,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         var login = await fay.PostAsync("/v3/auth/authenticate", """{"name":"fay","password":"plain"}""");
 
         fay.Token =
-            System.Text.Json.JsonDocument.Parse(login[4..]).RootElement.GetProperty("token").GetString();
+            System.Text.Json.JsonElement.Parse(login[4..]).GetProperty("token").GetString();
         Assert.StartsWith("200 ", await fay.PostAsync("/v3/auth/user/get", """{"name":"fay"}"""));
         fay.Token = fay.Token!.Replace("ZmF5", "cm9vdA", StringComparison.Ordinal);   // "fay" becomes "root".
         Assert.StartsWith("401 ", await fay.PostAsync("/v3/auth/user/list", "{}"));

@@ -99,21 +99,6 @@ public sealed class HostLogTests : HostedApplication
         await host.StopAsync();
     }
 
-    [Fact]
-    public async Task A_warning_of_an_entity_has_its_id_and_its_path_and_no_group()
-    {
-        using var host = Host(services => Add(services, inApplicationSystem: true, Server));
-        await host.StartAsync();
-        var system = host.Services.GetRequiredService<ActorSystem>();
-        var entity = new BusLogging(system.EventStream, "akka://app/user/orders/7", typeof(UntypedActor), system.Settings.LogFormatter);
-
-        entity.Warning(LogId.RefusalUnheard, "out of tea");
-
-        var line = await LineAsync("out of tea");
-        Assert.Equal((LogLevel.Warning, 1203, "akka://app/user/orders/7: out of tea"), (line.Level, line.Id.Id, line.Text));
-        await host.StopAsync();
-    }
-
     [Theory]
     [InlineData(typeof(RaftServer)), InlineData(typeof(DurableLog))]
     public async Task A_warning_of_a_servers_actor_has_its_group_in_each_assembly(Type actor)

@@ -22,7 +22,7 @@ public sealed class BenchTests
             "--distribution", "sequential", "--warm-up", "200ms", "--seconds", "1", "--json", .. Patient.Timeout]);
 
         Assert.Equal((0, ""), (ended.Status, ended.Error));
-        var result = JsonDocument.Parse(ended.Out).RootElement;
+        var result = JsonElement.Parse(ended.Out);
         Assert.True(result.GetProperty("operations").GetInt64() > 0);
         Assert.True(result.GetProperty("operationsPerSecond").GetDouble() > 0);
         Assert.True(result.GetProperty("maxMs").GetDouble() >= result.GetProperty("p50Ms").GetDouble());

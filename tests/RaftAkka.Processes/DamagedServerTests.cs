@@ -31,7 +31,7 @@ public sealed class DamagedServerTests : IDisposable
         var admin = new RaftAdminClient(client.Raft);
 
         Assert.Equal("n2.gen2", (await admin.CaughtUpAsync(N2)).Find(N2)!.Server.Value);
-        var status = JsonDocument.Parse(await RunAsync("status", "--json")).RootElement;
+        var status = JsonElement.Parse(await RunAsync("status", "--json"));
         Assert.Equal(
             ["n1", "n2.gen2", "n3"],
             status.GetProperty("servers").EnumerateArray()

@@ -149,7 +149,7 @@ public sealed class LiveMembershipTests : IDisposable
     {
         var ended = await EmbeddedTool.RunAsync("member", "list", "--json", "--config", _folder["client.conf"]);
         Assert.Equal(0, ended.Status);
-        return [.. JsonDocument.Parse(ended.Out).RootElement.GetProperty("members").EnumerateArray()
+        return [.. JsonElement.Parse(ended.Out).GetProperty("members").EnumerateArray()
             .Where(member => member.GetProperty("role").GetString() == "voter")
             .Select(member => member.GetProperty("id").GetString()!)];
     }

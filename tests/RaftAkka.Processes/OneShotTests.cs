@@ -117,7 +117,7 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
     {
         var ended = await EmbeddedTool.RunAsync("status", "--seed", shared.Address, "--json");
 
-        var status = JsonDocument.Parse(ended.Out).RootElement;
+        var status = JsonElement.Parse(ended.Out);
         Assert.Equal(0, ended.Status);
         Assert.Equal("n1", status.GetProperty("leader").GetString());
         Assert.True(status.GetProperty("quorum").GetBoolean());

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Campaigns.Deploys;

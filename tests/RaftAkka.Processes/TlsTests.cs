@@ -179,7 +179,7 @@ public sealed class TlsTests : IDisposable
         var ended = await bench.EndedAsync();
 
         Assert.Equal(0, ended.Status);
-        Assert.True(JsonDocument.Parse(ended.Out).RootElement.GetProperty("verification").GetProperty("ok").GetBoolean());
+        Assert.True(JsonElement.Parse(ended.Out).GetProperty("verification").GetProperty("ok").GetBoolean());
         await AssertEndsAsync(0, "put", "--config", cluster.ClientFile, "app/k", "x");
     }
 

@@ -86,7 +86,7 @@ public sealed class DataVerbTests : IDisposable
         var data = Path.Combine(_folder, "n1");
         _call.With("restore", Backup(), "--data", data, "--cluster", "demo-2", "--id", "n1");
 
-        var report = JsonDocument.Parse(_call.With("inspect", "--json", data).Out).RootElement;
+        var report = JsonElement.Parse(_call.With("inspect", "--json", data).Out);
 
         Assert.Equal("valid", report.GetProperty("verdict").GetString());
         Assert.Equal("demo-2", report.GetProperty("cluster").GetString());

@@ -20,7 +20,7 @@ public sealed class LogLineTests
         var line = LogLine.Write(LogFormat.Json, Time, LogLevel.ErrorLevel, "akka://raftakka/user/raft", "broken \"n1\"\nsecond");
 
         Assert.DoesNotContain('\n', line);
-        var read = JsonDocument.Parse(line).RootElement;
+        var read = JsonElement.Parse(line);
         Assert.Equal(
             ["2026-03-04T05:06:07.089Z", "error", "akka://raftakka/user/raft", "broken \"n1\"\nsecond"],
             read.EnumerateObject().Select(property => property.Value.GetString()));

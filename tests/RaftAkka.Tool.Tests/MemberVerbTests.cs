@@ -42,7 +42,7 @@ public sealed class MemberVerbTests
 
         var called = _call.With(["member", "list", "--json", .. At]);
 
-        var json = JsonDocument.Parse(called.Out).RootElement;
+        var json = JsonElement.Parse(called.Out);
         Assert.Equal(("n2", 41, true), (json.GetProperty("leader").GetString(), json.GetProperty("index").GetInt64(),
             json.GetProperty("settled").GetBoolean()));
         Assert.Equal(

@@ -1,4 +1,3 @@
-using RaftAkka.Protocol;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Tests.Live;
 

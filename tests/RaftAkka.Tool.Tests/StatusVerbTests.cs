@@ -268,7 +268,7 @@ public sealed class StatusVerbTests
     {
         var called = Status(new ClusterReport(null, 0, false, [Gone]), "--json");
 
-        var server = JsonDocument.Parse(called.Out).RootElement.GetProperty("servers")[0];
+        var server = JsonElement.Parse(called.Out).GetProperty("servers")[0];
         Assert.False(server.GetProperty("reachable").GetBoolean());
         Assert.Equal(JsonValueKind.Null, server.GetProperty("role").ValueKind);
         Assert.Equal(JsonValueKind.Null, server.GetProperty("lastIndex").ValueKind);

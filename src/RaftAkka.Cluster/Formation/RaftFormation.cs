@@ -143,7 +143,8 @@ public sealed class RaftFormation : IExtension
         changes.Dispose();
 
         // The end of the actor system releases the lease. One that lives on must not block the next cluster.
-        await Task.WhenAny(_cluster.System.WhenTerminated, Task.Delay(ShutdownTimeout)).ConfigureAwait(false);
+        await _cluster.System.WhenTerminated.WaitAsync(ShutdownTimeout)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_cluster.System.WhenTerminated.IsCompleted) _membership.Abandon();
     }
 }

@@ -112,8 +112,8 @@ internal sealed class LeaderRunner(
     private async Task WarnIfLateAsync(Task running, RunLease lease)
     {
         await lease.Over.ConfigureAwait(false);
-        if (await Task.WhenAny(running, Task.Delay(times.StopTimeout, clock)).ConfigureAwait(false) != running)
-            events.StopsLate(times.StopTimeout);
+        await running.WaitAsync(times.StopTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted) events.StopsLate(times.StopTimeout);
     }
 
     /// <returns>False if the leadership or the application ends meanwhile.</returns>

@@ -104,7 +104,7 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
 
     public Slices SlicesOf(long worker) => Slices.OfWorker(worker, Owners.Length);
 
-    public long LowestOffset(Slices slices) => Offsets[slices.First..slices.End].Min();
+    public long LowestOffset(Slices slices) => Offsets.AsSpan(slices.First..slices.End).Min();
 
     /// <summary>Ends all claims. No worker reads or stores anything until it has claimed again.</summary>
     public ProjectionRecord WithoutOwners() => this with { Owners = new SliceOwner[Owners.Length] };

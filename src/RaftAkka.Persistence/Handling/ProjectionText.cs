@@ -20,7 +20,7 @@ internal static class ProjectionText
             bytesMax -= rune.Utf8SequenceLength;
             if (bytesMax < 0) return line.Append('…').ToString();
 
-            line.Append(rune.ToString());
+            line.Append(rune);
         }
 
         return line.ToString();

@@ -98,7 +98,8 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         }
         finally
         {
-            await Task.WhenAny(server.LeaveAsync(handsOver: false), Task.Delay(StopTimeout / 2));
+            await server.LeaveAsync(handsOver: false).WaitAsync(StopTimeout / 2)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -50,7 +50,7 @@ internal static class Readable
                 if (Rune.IsControl(rune) || rune.Value is 0x061c or 0x200e or 0x200f
                     or (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069))
                     line.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
-                else line.Append(rune.ToString());
+                else line.Append(rune);
                 break;
         }
     }

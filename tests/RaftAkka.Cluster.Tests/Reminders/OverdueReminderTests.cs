@@ -9,7 +9,6 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.TestKit;
 using RaftAkka.Testing;

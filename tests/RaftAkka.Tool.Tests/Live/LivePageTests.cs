@@ -62,7 +62,7 @@ public sealed partial class LivePageTests : IDisposable
         Assert.Equal("", await events.ReadLineAsync());
         _feed.Start();
         Assert.Equal("event: picture", await events.ReadLineAsync());
-        var picture = JsonDocument.Parse((await events.ReadLineAsync())!["data: ".Length..]).RootElement;
+        var picture = JsonElement.Parse((await events.ReadLineAsync())!["data: ".Length..]);
 
         Assert.Equal(("orders", "n1"), (picture.GetProperty("name").GetString(), picture.GetProperty("leader").GetString()));
         var follower = picture.GetProperty("servers")[1];

@@ -60,7 +60,7 @@ internal static class ProjectionRun
         using var end = new CancellationTokenSource(duration);
         var (clock, lags) = (Stopwatch.StartNew(), new List<double>());
         var writing = writers.AskAsync(new Write(tag) { Until = end.Token });
-        while (await Task.WhenAny(writing, Task.Delay(250)) != writing)
+        while (await writing.OutlastsAsync(TimeSpan.FromMilliseconds(250)))
             lags.Add((await projections.GetStatusAsync(tag)).Lag.TotalMilliseconds);
 
         var (written, time) = (await writing, clock.Elapsed);

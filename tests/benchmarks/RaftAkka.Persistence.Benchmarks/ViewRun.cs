@@ -185,7 +185,7 @@ internal sealed class ViewRun(string directory, Application writer, Application 
         var contexts = Start("memory", "account");
         var build = Views.WaitForEndAsync("memory", Long);
         Console.WriteLine($"before the build: {before:N0} MB");
-        while (await Task.WhenAny(build, Task.Delay(500)) != build)
+        while (await build.OutlastsAsync(TimeSpan.FromMilliseconds(500)))
         {
             peak = Math.Max(peak, ResidentMegabytes());
             if (Views.GetStatus("memory").Offset * 10 / (100L * ids) is var now && now == tenth) continue;

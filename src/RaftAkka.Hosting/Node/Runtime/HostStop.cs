@@ -193,7 +193,7 @@ internal sealed class HostStop
     {
         var hurries = _hasSigterm && _replacesAkkasHook && _hostTimeout != Timeout.InfiniteTimeSpan;
         var time = hurries ? _hostTimeout / 2 : _hostTimeout;
-        await Task.WhenAny(_system.WhenTerminated, Task.Delay(time)).ConfigureAwait(false);
+        await _system.WhenTerminated.WaitAsync(time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
     }
 

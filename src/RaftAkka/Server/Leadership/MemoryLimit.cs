@@ -1,5 +1,4 @@
 using Akka.Actor;
-using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;

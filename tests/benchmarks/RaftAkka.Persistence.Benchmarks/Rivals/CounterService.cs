@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Testing.Harness;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Http.Json;
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Testing.Judging;
 

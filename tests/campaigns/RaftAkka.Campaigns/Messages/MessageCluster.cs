@@ -1,6 +1,6 @@
-using System.Net.Http.Json;
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Testing;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Campaigns.Messages;
 
@@ -76,7 +76,7 @@ internal sealed class MessageCluster : IDisposable
     /// <summary>Lets the provider of each copy answer its slow calls at an interval.</summary>
     public async Task AnswerSlowCallsAsync(TimeSpan interval, Task until)
     {
-        while (await Task.WhenAny(until, Task.Delay(interval)) != until)
+        while (await until.OutlastsAsync(interval))
             foreach (var copy in All)
                 (await _http.PostAsync(UriOf("provider/answer", copy), content: null))
                     .EnsureSuccessStatusCode().Dispose();

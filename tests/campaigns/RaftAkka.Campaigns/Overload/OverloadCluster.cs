@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using RaftAkka.Campaigns.Counting;
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Campaigns.Links;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using RaftAkka.Campaigns.Year.Checking;
 using static RaftAkka.Campaigns.Year.Running.Transcript;
