@@ -39,11 +39,12 @@ prepare_nuget() {
 
 # The upgrade step that each program needs: today's target framework, and Microsoft's packages for it.
 upgrade_dotnet() {
-  local version
-  version=$(grep -oP '"Microsoft.Extensions.Hosting" Version="\K[^"]+' Directory.Packages.props) &&
-    sed -i -E "/\"Microsoft\.(Extensions|EntityFrameworkCore|Data)\./s/Version=\"[0-9.]+\"/Version=\"$version\"/" \
-      "$old/Directory.Packages.props" &&
-    echo "-p:TargetFramework=$(dotnet msbuild src/RaftAkka -getProperty:TargetFramework)" >"$old/Directory.Build.rsp"
+  local framework microsoft
+  framework=$(dotnet msbuild src/RaftAkka -getProperty:TargetFramework) &&
+    microsoft=$(grep -oP '"Microsoft.Extensions.Hosting" Version="\K[^"]+' Directory.Packages.props) &&
+    find "$old" -name 'Directory.*.props' -exec sed -i -E -e "s|(<TargetFramework>)[^<]+|\1$framework|" \
+      -e "/\"Microsoft\.(Extensions|EntityFrameworkCore|Data)\./s/(Version=\")[0-9.]+/\1$microsoft/" {} + &&
+    rm "$old/Directory.Build.rsp"
 }
 
 build() {
@@ -111,7 +112,7 @@ leave_out() {
 # Restores the samples, and leaves out all broken parts but one.
 leave_out_all_but() {
   local entry
-  git archive "$commit" docs/samples | tar -xm -C "$old" || return
+  git archive "$commit" 'docs/samples/*.cs' | tar -xm -C "$old" || return
   for entry in "${broken[@]}"; do
     [ "$entry" = "$1" ] || leave_out $entry || return
   done
