@@ -3,6 +3,7 @@ using RaftAkka.Campaigns.Load;
 using RaftAkka.Campaigns.Servers;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 
 namespace RaftAkka.Persistence.Benchmarks;
 

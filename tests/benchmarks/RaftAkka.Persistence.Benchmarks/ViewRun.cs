@@ -8,6 +8,7 @@ using RaftAkka.Campaigns.Servers;
 using RaftAkka.Campaigns.Watch;
 using RaftAkka.Persistence.Benchmarks.Viewing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Views;
 
 namespace RaftAkka.Persistence.Benchmarks;
