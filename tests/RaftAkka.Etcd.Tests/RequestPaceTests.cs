@@ -18,7 +18,8 @@ public sealed class RequestPaceTests
     public async Task A_burst_waits_until_the_pool_has_reached_its_first_requests()
     {
         var pool = new BusyPool();
-        var reader = new RequestPace(pool).Apply(PipeReader.Create(new(Burst)), () => { });
+        var reader = new RequestPace(pool)
+            .Apply(PipeReader.Create(new(Burst)), () => { }, () => Task.CompletedTask);
 
         var first = await reader.ReadAsync();
         Assert.Equal((PrefaceBytes + (64 * Request.Length), false), (first.Buffer.Length, first.IsCompleted));
@@ -35,7 +36,8 @@ public sealed class RequestPaceTests
     [Fact]
     public async Task Further_requests_wait_until_Kestrel_has_taken_the_earlier_ones()
     {
-        var reader = new RequestPace(PipeScheduler.Inline).Apply(PipeReader.Create(new(Burst)), () => { });
+        var reader = new RequestPace(PipeScheduler.Inline)
+            .Apply(PipeReader.Create(new(Burst)), () => { }, () => Task.CompletedTask);
 
         var first = (await reader.ReadAsync()).Buffer;
         Assert.Equal(PrefaceBytes + (64 * Request.Length), first.Length);
@@ -59,7 +61,8 @@ public sealed class RequestPaceTests
 
         sent.Add(0);   // The input ends within a frame.
         var (pipe, counted) = (new Pipe(), 0);
-        var reader = new RequestPace(PipeScheduler.ThreadPool).Apply(pipe.Reader, () => counted++);
+        var reader = new RequestPace(PipeScheduler.ThreadPool)
+            .Apply(pipe.Reader, () => counted++, () => Task.CompletedTask);
         var received = new List<byte>();
         var reading = ReadAsync();
         for (var rest = sent.ToArray().AsMemory(); !rest.IsEmpty;)

@@ -107,8 +107,8 @@ internal sealed class EtcdConnections(
             connection.Features.Set(charges);
             connection.Features.GetRequiredFeature<IConnectionHeartbeatFeature>()
                 .OnHeartbeat(_ => charges.Fade(), charges);
-            connection.Transport =
-                new HalfClose.Pipes(_pace.Apply(transport.Input, charges.OnHeaders), transport.Output);
+            connection.Transport = new HalfClose.Pipes(
+                _pace.Apply(transport.Input, charges.OnHeaders, charges.AwaitCallsAsync), transport.Output);
         }
 
         await next(connection);

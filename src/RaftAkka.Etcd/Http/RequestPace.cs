@@ -19,7 +19,8 @@ internal sealed class RequestPace(PipeScheduler pool)
     private SemaphoreSlim Places { get; } = new(QueuedMax);
 
     /// <summary>The input of a connection, from the preface on.</summary>
-    public PipeReader Apply(PipeReader input, Action onHeaders) => new Reader(input, this, onHeaders);
+    public PipeReader Apply(PipeReader input, Action onHeaders, Func<Task> beforeReset) =>
+        new Reader(input, this, onHeaders, beforeReset);
 
     // The pool's queue is in order, so places return when it has begun the requests of the turn before. With
     // those that Kestrel has yet to queue, about twice as many requests as places may wait.
@@ -29,14 +30,8 @@ internal sealed class RequestPace(PipeScheduler pool)
             pool.Schedule(places => ((SemaphoreSlim)places!).Release(ReturnedAtOnce), Places);
     }
 
-    private Task AfterQueuedRequestsAsync()
-    {
-        var reached = new TaskCompletionSource();
-        pool.Schedule(state => ((TaskCompletionSource)state!).SetResult(), reached);
-        return reached.Task;
-    }
-
-    private sealed class Reader(PipeReader input, RequestPace pace, Action onHeaders) : PipeReader
+    private sealed class Reader(PipeReader input, RequestPace pace, Action onHeaders, Func<Task> beforeReset)
+        : PipeReader
     {
         private const int PrefaceBytes = 24;
         private const int FrameHeadBytes = 9;
@@ -67,7 +62,7 @@ internal sealed class RequestPace(PipeScheduler pool)
                     if (type == ResetType && _mayBeQueued)
                     {
                         if (_passed > 0) return PassedPartOf(read);
-                        await pace.AfterQueuedRequestsAsync();
+                        await beforeReset();
                         _mayBeQueued = false;
                     }
 

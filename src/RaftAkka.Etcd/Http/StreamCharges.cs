@@ -16,17 +16,42 @@ internal sealed class StreamCharges(ConnectionMemory memory, long endedBytesMax)
     // Refused headers are longer than their limit, and a letter takes two bytes.
     private const int UnseenHeadBytes = 5 * RequestHeads.SentBytesMax;
 
+    // Trailers, and a request that Kestrel refuses, never begin a call.
+    private static readonly TimeSpan BeginTimeout = TimeSpan.FromMilliseconds(250);
+
     private readonly Lock _gate = new();
     private long _endedBytes;
+    private int _expectedCalls;
+    private TaskCompletionSource? _allBegun;
 
     /// <summary>Headers or trailers arrive. They count until the endpoint gets them, or for good.</summary>
-    public void OnHeaders() => memory.Add(UnseenHeadBytes);
+    public void OnHeaders()
+    {
+        lock (_gate) _expectedCalls++;
+        memory.Add(UnseenHeadBytes);
+    }
+
+    /// <summary>Waits until the headers that have arrived have begun their calls.</summary>
+    public async Task AwaitCallsAsync()
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_gate)
+        {
+            if (_expectedCalls == 0) return;
+            _allBegun = begun;
+        }
+
+        await begun.Task.WaitAsync(BeginTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate) _expectedCalls = 0;
+    }
 
     public void OnCallBegun(HttpContext context)
     {
         // The endpoint can neither measure nor drop the head of a CONNECT.
         if (!HttpMethods.IsConnect(context.Request.Method)) memory.Add(-UnseenHeadBytes);
         AddEnded(-StreamBytes);
+        lock (_gate)
+            if (_expectedCalls > 0 && --_expectedCalls == 0) _allBegun?.TrySetResult();
     }
 
     /// <summary>
