@@ -37,13 +37,12 @@ prepare_nuget() {
   cp "$root/src/RaftAkka.Templates/content/nuget.config" "$work"
 }
 
-# The upgrade step that each program needs: today's target framework, and Microsoft's packages for it.
+# The upgrade step that each program needs: today's target framework. The samples also pin our dependencies.
 upgrade_dotnet() {
-  local framework microsoft
+  local framework
   framework=$(dotnet msbuild src/RaftAkka -getProperty:TargetFramework) &&
-    microsoft=$(grep -oP '"Microsoft.Extensions.Hosting" Version="\K[^"]+' Directory.Packages.props) &&
-    find "$old" -name 'Directory.*.props' -exec sed -i -E -e "s|(<TargetFramework>)[^<]+|\1$framework|" \
-      -e "/\"Microsoft\.(Extensions|EntityFrameworkCore|Data)\./s/(Version=\")[0-9.]+/\1$microsoft/" {} + &&
+    find "$old" -name Directory.Build.props -exec sed -i -E "s|(<TargetFramework>)[^<]+|\1$framework|" {} + &&
+    cp Directory.Packages.props "$old" &&
     rm "$old/Directory.Build.rsp"
 }
 
