@@ -77,7 +77,8 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
                 NotPermittedException => AggregateFailure.Faulted,
                 _ => AggregateFailure.OutcomeUnknown,
             };
-            throw new AggregateCallException(failure, $"{subject} is not finished. {Outcome.ReasonOf(e)}");
+            var result = failure == AggregateFailure.Invalid ? "was refused" : "is not finished";
+            throw new AggregateCallException(failure, $"{subject} {result}. {Outcome.ReasonOf(e)}");
         }
     }
 

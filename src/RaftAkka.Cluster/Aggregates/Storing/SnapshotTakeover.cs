@@ -51,7 +51,8 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
                 throw new UnusableHistoryException(
                     $"An actor or an import has left snapshot {Number}, which differs from the replay of the "
                     + $"events in {contradiction.Member}.",
-                    $"Nothing is changed. To keep the snapshot's state, {ToKeep}. {ToTakeReplay}",
+                    $"Nothing is changed. To keep the snapshot's state, {ToKeep}. {ToTakeReplay} Either "
+                    + "choice is final.",
                     cause: null);
             case (_, NotComparable other):
                 IsUndecided = true;
