@@ -127,7 +127,7 @@ once() {
   touch "$1/built"
 }
 
-old=$work/builds/$old_commit-$(hash_of "$here/Audit.cs")
+old=$work/builds/$old_commit-$(hash_of "$here/Audit.cs" "$here/build.sh" tests/compatibility/sources.sh)
 new=$work/builds/$(hash_of src Directory.*.props "$here/Audit.cs" "$here/build.sh")
 once "$old" build_old
 once "$new" build_new
