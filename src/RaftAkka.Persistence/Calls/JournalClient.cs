@@ -131,14 +131,6 @@ internal sealed class JournalClient(
             : new InvalidOperationException(message, cause);
     }
 
-    // Release 0.8.0 knows every request. A server refuses an unknown one with these words, and with no code.
-    private static bool IsOfOldServer(RaftClientException failure) =>
-        failure.Message.Contains("the request has format ", StringComparison.Ordinal)
-        || failure.Message.Contains("the request has the unknown kind ", StringComparison.Ordinal);
-
-    private static string ExplainOldServer(RaftClientException failure) =>
-        $"{failure.Message.TrimEnd('.')}. That server runs a release before 0.8.0. {OldReleases.Advice}";
-
     /// <summary>Sends a command as it is, without what its actor knows.</summary>
     /// <remarks>
     /// The <see cref="EventWriter"/> takes these steps itself, which saves each write a suspended method.
@@ -189,10 +181,6 @@ internal sealed class JournalClient(
                 + "journal then keeps the events. An erase of the id needs none.";
             throw new CommandNotAppliedException(message, e) { Kind = e.Kind };
         }
-        catch (CommandNotAppliedException e) when (IsOfOldServer(e))
-        {
-            throw new CommandNotAppliedException(ExplainOldServer(e), e) { Kind = e.Kind };
-        }
         finally
         {
             ReadAhead.Drop(command.Scope.Span);
@@ -234,10 +222,6 @@ internal sealed class JournalClient(
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {
             throw Explain(e, cause);
-        }
-        catch (QueryFailedException e) when (IsOfOldServer(e))
-        {
-            throw new QueryFailedException(ExplainOldServer(e), e) { IsFinal = e.IsFinal, Kind = e.Kind };
         }
         catch (QueryFailedException e) when (e.IsFinal && query is IPositionedQuery positioned)
         {

@@ -133,18 +133,6 @@ public sealed class ListMessagesTests : IDisposable
             await NamesAsync("a", "w/a"));
     }
 
-    [Theory]
-    [InlineData("the request has the unknown kind 101.0")]
-    [InlineData("the request has format 6, and this server knows 5: upgrade the servers")]
-    public async Task An_old_server_is_named_with_the_way_out(string words)
-    {
-        _journal.BeforeQuery = () => throw new QueryFailedException(words);
-
-        var failure = await Assert.ThrowsAsync<QueryFailedException>(() => NamesAsync("ann", null));
-
-        Assert.Contains("before 0.8.0. Upgrade all servers to 0.8.0 first", failure.Message);
-    }
-
     [Fact]
     public async Task A_limited_role_gets_no_list_because_it_names_the_recipients_of_others()
     {
