@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Reflection;
 using System.Runtime.InteropServices;
 
 namespace RaftAkka.Testing.Harness;
@@ -105,9 +106,9 @@ internal sealed class NodeNetwork
         }
 
         // Unlike a ChildProcess, the copy shares our terminal.
+        var (program, arguments) = (Assembly.GetEntryAssembly()!.Location, Environment.GetCommandLineArgs());
         using var inside = Process.Start(
-            "unshare",
-            ["--net", "env", $"{InsideVariable}=1", "dotnet", .. Environment.GetCommandLineArgs()]);
+            "unshare", ["--net", "env", $"{InsideVariable}=1", "dotnet", program, .. arguments[1..]]);
         using var stop = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
             signal.Cancel = Signals.Send(inside.Id, Signals.Terminate) == 0);
         await inside.WaitForExitAsync();
