@@ -135,9 +135,21 @@ internal static partial class JsonMessages
         text = text.Replace("\r", "").Replace("\n", "").Replace('-', '+').Replace('_', '/');
         if (!text.EndsWith('=')) text = text.PadRight((text.Length + 3) / 4 * 4, '=');
         var bytes = new byte[text.Length / 4 * 3];
-        return Convert.TryFromBase64String(text, bytes, out var length)
+        return Convert.TryFromBase64String(WithoutUnusedBits(text), bytes, out var length)
             ? UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(0, length))
             : null;
+    }
+
+    // etcd ignores the bits of the last letter that belong to no byte, and .NET demands zeros.
+    private static string WithoutUnusedBits(string padded)
+    {
+        const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+        var (pads, unused) = padded.EndsWith("==", StringComparison.Ordinal) ? (2, 0b1111) : (1, 0b11);
+        var at = padded.Length - pads - 1;
+        return at >= 0 && padded[^1] == '=' && Letters.IndexOf(padded[at]) is > 0 and var value
+            && (value & unused) != 0
+            ? $"{padded[..at]}{Letters[value & ~unused]}{padded[^pads..]}"
+            : padded;
     }
 
     private static JsonException Mistake(FieldDescriptor field, string what) => new($"{field.Name} {what}.");
