@@ -19,11 +19,16 @@ public sealed class PackedFeed : SdkFolder
             </configuration>
             """);
 
-        // One process for all projects, which takes a fifth of the time.
+        // One process for all projects, which takes a fifth of the time. The journal's tool references the
+        // other one, whose package would lack our libraries if both shared one evaluation of that project.
         var projects = Path.Combine(Root, "pack.proj");
         File.WriteAllText(projects, $"""
             <Project>
-              <ItemGroup><Packed Include="{Checkout.PathOf("src")}/*/*.csproj" /></ItemGroup>
+              <ItemGroup>
+                <Packed Include="{Checkout.PathOf("src")}/*/*.csproj" />
+                <Packed Update="{Checkout.PathOf("src")}/RaftAkka.Tool/*.csproj"
+                        AdditionalProperties="Alone=true" />
+              </ItemGroup>
               <Target Name="Pack">
                 <MSBuild Projects="@(Packed)" Targets="Pack"
                          Properties="NoBuild=true;Configuration={Configuration};PackageOutputPath={Packages}" />
