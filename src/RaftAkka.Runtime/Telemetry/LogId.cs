@@ -43,7 +43,6 @@ internal enum LogId
     Rejoined = 312, // The server is a full member, and deletes the data that it had set aside.
     ReplacingMember = 313, // The leader replaces a member that has lost its log, or a silent one by a spare.
     LogDamaged = 314, // The log is damaged, so the server asks the cluster for a new identity.
-    InitialStateRead = 315, // An empty server that has heard of no cluster answers stale reads.
 
     PeerLost = 400, // A peer does not answer.
     PeerBack = 401, // The peer answers again.

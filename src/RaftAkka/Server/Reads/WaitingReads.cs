@@ -30,10 +30,6 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private TimeSpan? _lastPoll;
     private TimeSpan? _behindSince;
     private bool _isCatchingUp;
-    private bool _hasWarnedOfInitialState;
-
-    /// <summary>Whether the cluster may have no data yet, so that the initial state is right.</summary>
-    public Func<bool> MayBeNewCluster { get; init; } = static () => false;
 
     /// <summary>Whether polls or an endpoint's calls wait for this server's state.</summary>
     public bool WantsCommits =>
@@ -88,16 +84,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// <summary>Lets the machine answer a read from its current state, which may be stale.</summary>
     public void AnswerStale(SendQueries read, IActorRef from)
     {
-        if (!TryAdmit(read, from, out var queued)) return;
-
-        GiveToMachine(LogIndex.Zero, [queued]);
-        if (_hasWarnedOfInitialState || !MeetsUnloadedState(read)) return;
-
-        _hasWarnedOfInitialState = true;
-        server.Events.Warn(
-            LogId.InitialStateRead,
-            "the server answers stale reads from its initial state, because it has no data and has heard of "
-            + "no cluster. Unless the cluster is new, check its volume, and start the other servers.");
+        if (TryAdmit(read, from, out var queued)) GiveToMachine(LogIndex.Zero, [queued]);
     }
 
     /// <summary>Lets the machine answer reads after it has applied the log up to an index.</summary>
@@ -208,7 +195,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private string? ObstacleTo(SendQueries read)
     {
         if (server.MachineHealth.Suspension is { } suspension) return suspension;
-        if (MeetsUnloadedState(read) && !MayBeNewCluster())
+        if (MeetsUnloadedState(read))
             return $"{server.Id} has not loaded its state yet: it waits for committed entries from a leader";
         if (server.View.Current.Leader == server.Id) return null;
         if (server.MachineHealth.IsImpaired)

@@ -56,10 +56,7 @@ internal sealed class RoleContext
         Log = new LogWriter(server, Members);
         VoteLease = new VoteLease(server, Members);
         Disk = new DiskMonitor(server);
-        Reads = new WaitingReads(server, Disk)
-        {
-            MayBeNewCluster = () => Starter.MayBeNewCluster && !Identity.IsRefused,
-        };
+        Reads = new WaitingReads(server, Disk);
         var applier = new Applier(server, Reads);
         Snapshots =
             new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier), archive);

@@ -15,15 +15,13 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
     private readonly Target _target = new();
 
     [Fact]
-    public void Reads_and_polls_are_refused_until_the_target_has_answered_that_it_is_empty()
+    public void Reads_and_polls_are_refused_even_if_the_target_is_empty()
     {
         HasListened(restore: "latest");
-        RefusesReads();
 
         TargetHasNoBackups();
 
-        Cora.Reads(batch: 3, ReadConsistency.Stale);
-        Machine.Hears<AnswerQueries>();
+        RefusesReads();
     }
 
     [Fact]
@@ -60,13 +58,11 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
     }
 
     [Fact]
-    public void A_server_that_restores_nothing_does_not_wait_for_its_target()
+    public void A_server_that_restores_nothing_answers_no_read_either()
     {
         HasListened(restore: null);
 
-        Cora.Reads(batch: 1, ReadConsistency.Stale);
-
-        Machine.Hears<AnswerQueries>();
+        RefusesReads();
     }
 
     private static SendQueries Stale => new(Batch: 1, new byte[3], ReadConsistency.Stale);
