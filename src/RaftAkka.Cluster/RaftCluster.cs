@@ -46,14 +46,12 @@ public sealed class RaftCluster : IExtension
         SettingWarnings.Log(system, plan.CheckDirectory());
         SettingWarnings.Log(system, HiddenDefaults.OfJournal(system.Settings.Config));
         var store = plan.PlanStore();
+        var defaults = plan.IsEmbedded ? LoneNode.Prepare(system) : Config.Empty;
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
-            : plan.MayFound ? $"This node hosts Raft servers at {plan.Address}. If all servers are up and "
-                + "empty, they bootstrap their groups by themselves."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
-        var defaults = plan.IsEmbedded ? LoneNode.Prepare(system, log) : Config.Empty;
 
         var runtime = NodeRuntime.Of(system);
         runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
@@ -65,7 +63,7 @@ public sealed class RaftCluster : IExtension
             RaftPersistence.JournalPluginId, [journalPlan.Server, store.Server], system, files);
 
         var journal = StartJournal(system, journalPlan.Beside(store).Within(node), files);
-        if (!Inspection.IsRunning && (!plan.IsEmbedded || !LoneNode.IsInDevelopment(system)))
+        if (!Inspection.IsRunning && !plan.IsEmbedded)
             MissingBackups.Warn(journal.Server, log);
 
         _store = new GroupNode(system, store.Beside(journalPlan).Within(node), () => new KeyValueMachine());
@@ -77,7 +75,7 @@ public sealed class RaftCluster : IExtension
             runtime.Health.Add(new ClockCheck(own.Server, journal.Client.AskAsync).FindProblemsAsync);
         var leases = StartLeases(system, plan);
         if (plan.MayFound)
-            _ = new GroupFounding(_store.Client, journal.Client, log).RunAsync(leases.Store, plan.ClusterId);
+            _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
         if (plan.IsListed) _ = LoneLeases.RevokeAsync(leases.Store);
         IsServer = plan.IsEmbedded || plan.IsListed;
         var formation = RaftFormation.Get(system);

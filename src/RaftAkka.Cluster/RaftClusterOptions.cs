@@ -20,13 +20,14 @@ public sealed class RaftClusterOptions
             ifEmpty: "Name the directory, or remove the setting for a client.")
         .List(
             "servers", o => o.Servers,
-            ifEmpty: "List the servers' addresses, or remove the setting for one embedded server.")
+            ifEmpty: "List the servers' addresses, also if there is only one.")
         .Text("address", o => o.Address, (o, x) => o.Address = x)
         .Text("listen", o => o.Listen, (o, x) => o.Listen = x)
         .Text("cluster-id", o => o.Cluster, (o, x) => o.Cluster = x)
         .Text("config-file", o => o.ConfigFile, (o, x) => o.ConfigFile = x)
         .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
         .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x)
+        .Text("initialize-until", o => o.InitializeUntil, (o, x) => o.InitializeUntil = x)
         .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
         .Switch(key: null, o => o.UseRaftTransport, (o, x) => o.UseRaftTransport = x)
         .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x)
@@ -43,7 +44,7 @@ public sealed class RaftClusterOptions
 
     /// <summary>
     /// The Raft addresses of the nodes that host the servers: see <see cref="RaftNodeSettings.Servers"/>.
-    /// Other nodes are clients. Default: none, for one embedded server.
+    /// Other nodes are clients. Default: none, for one embedded server, which only starts in Development.
     /// </summary>
     public IList<string> Servers { get; } = [];
 
@@ -70,7 +71,13 @@ public sealed class RaftClusterOptions
     /// <summary>See <see cref="RaftNodeSettings.BackupRestore"/>. Default: no restore.</summary>
     public string? BackupRestore { get; set; }
 
-    /// <summary>Whether servers that are all empty begin a new journal. Default true.</summary>
+    /// <summary>See <see cref="RaftNodeSettings.InitializeUntil"/>. Default: no permit.</summary>
+    public string? InitializeUntil { get; set; }
+
+    /// <summary>
+    /// If false, empty servers always wait for <c>raftakka-journal init</c>, also in Development or with
+    /// <see cref="InitializeUntil"/>. True is no permit. Default true.
+    /// </summary>
     public bool? AutoInitialize { get; set; }
 
     /// <summary>

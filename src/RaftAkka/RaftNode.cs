@@ -82,7 +82,11 @@ public sealed class RaftNode : UntypedActor
 
         // New parts for each node of these props. With the same incarnation, an empty log would get the id of a lost one.
         return Akka.Actor.Props.CreateBy(new NodeProducer(
-            settings, () => RaftNodeParts.OfProduction(settings, machine) with { IsUnhosted = true }));
+            settings, () => RaftNodeParts.OfProduction(settings, machine) with
+            {
+                IsUnhosted = true,
+                IsDeployed = !ProcessEnvironment.IsDevelopment(ProcessEnvironment.Name),
+            }));
     }
 
     internal static Props Props(RaftNodeSettings settings, RaftNodeParts parts) =>
@@ -217,6 +221,7 @@ public sealed class RaftNode : UntypedActor
             FoundingOfData = _parts.ReadFounding?.Invoke() ?? FoundingId.None,
             NewFounding = _parts.Founding ?? new(incarnation),
             Backups = _parts.EarlierBackups,
+            IsDeployed = _parts.IsDeployed,
             HasEndpoint = () => group.EndpointUrl.Length > 0,
         };
         _life.OnStarted(_actors.Start(Settings, _parts, start, group));

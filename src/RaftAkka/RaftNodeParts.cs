@@ -102,6 +102,9 @@ internal sealed record RaftNodeParts
     /// <summary>Opens the target of the backups, which the caller disposes; null without backups.</summary>
     public Func<IBackupTarget>? BackupTarget { get; init; }
 
+    /// <inheritdoc cref="ServerStart.IsDeployed"/>
+    public bool IsDeployed { get; init; }
+
     /// <summary>Whether the application has started the node's actor itself, without a host.</summary>
     public bool IsUnhosted { get; init; }
 

@@ -124,7 +124,7 @@ public sealed class InspectedJournalTests : IDisposable
 
     private static async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder> configure)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddPatientAkka("shop", akka => configure(
             akka.AddHocon("akka.cluster.sharding.retry-interval = 100 ms", HoconAddMode.Prepend)));
         var host = builder.Build();

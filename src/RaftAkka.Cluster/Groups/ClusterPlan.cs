@@ -59,8 +59,8 @@ internal sealed class ClusterPlan
     public string? DataDirectory => _location.DataDirectory;
 
     /// <summary>
-    /// Whether the servers found their groups by themselves. Never from DNS records: two servers that each
-    /// see only a part of them would found two clusters.
+    /// Whether this node founds its groups if it has a <see cref="FoundingPermit"/>, or restored data. Never
+    /// from DNS records: two servers that each see only a part of them would found two clusters.
     /// </summary>
     public bool MayFound => _section.MayBegin && IsListed && !_location.HasDnsNames;
 
@@ -70,6 +70,9 @@ internal sealed class ClusterPlan
     public Config JournalSection =>
         Decided(JournalFolder).At(Plugin).WithFallback(_section.Values.At(Plugin));
 
+    private FounderKind? Founder =>
+        MayFound ? FounderKind.Application : IsListed ? FounderKind.Operator : null;
+
     /// <summary>Plans the store of the leases.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public GroupPlan PlanStore()
@@ -78,7 +81,7 @@ internal sealed class ClusterPlan
             ("group", StoreGroup), ("tls.key-policy", typeof(KeyValuePolicy).AssemblyQualifiedName!));
         SettingValues[] sections = [ofStore, Decided(StoreGroup), _section.Values];
         return GroupPlan.Create(Section, sections, _application, _files)
-            .FoundedByApplication(MayFound).BeginningAsAfterLoss();
+            .FoundedBy(Founder).BeginningAsAfterLoss();
     }
 
     /// <summary>Plans the journal, for which its own section takes precedence.</summary>
@@ -92,7 +95,7 @@ internal sealed class ClusterPlan
             && string.IsNullOrEmpty(_application.GetString($"{Plugin}.{key}")));
         var weakest = SettingValues.InSection(defaults.GetConfig(Plugin)?.Root);
         SettingValues[] sections = [own, Decided(JournalFolder), _section.Values, weakest];
-        return GroupPlan.Create(Plugin, sections, _application, _files).FoundedByApplication(MayFound);
+        return GroupPlan.Create(Plugin, sections, _application, _files).FoundedBy(Founder);
     }
 
     /// <summary>Refuses a directory in which this node's servers would miss the user's journal.</summary>

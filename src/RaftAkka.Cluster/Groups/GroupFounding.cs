@@ -2,8 +2,8 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Telemetry;
 
@@ -13,7 +13,7 @@ namespace RaftAkka.Cluster.Groups;
 /// Founds the store and the journal in an operator's place. The servers agree only if all of them answer
 /// with empty directories, so no partition and no lost disk of a minority or majority founds a second group.
 /// </summary>
-internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggingAdapter log)
+internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggingAdapter log)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -22,23 +22,15 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
     {
         // The store remembers the journal, so that an empty one never replaces it while the store survives.
         var founded = $"{leases.Prefix}#journal/{clusterId}";
-        var isNew = false;
         while (!leases.IsDisposed)
         {
             try
             {
-                await InitAsync(store, "the store of the leases").ConfigureAwait(false);
-                if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is null)
+                if (await MayFoundAsync().ConfigureAwait(false))
                 {
-                    isNew |= await InitAsync(journal, "the journal").ConfigureAwait(false);
-                    await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
+                    await FoundAsync(leases, founded).ConfigureAwait(false);
+                    return;
                 }
-
-                await MarkAsync(leases, new AdoptReminders().Encode()).ConfigureAwait(false);
-
-                // A new journal has no entries that need the rules before level 2.
-                if (isNew) await MarkAsync(leases, new AdoptRules().Encode()).ConfigureAwait(false);
-                return;
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
             {
@@ -56,14 +48,31 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
         }
     }
 
-    // A leader of 0.8.0 refuses the mark until every server has told its release.
-    private async Task MarkAsync(LeaseStore leases, byte[] mark)
+    // A journal that was restored, imported or moved here needs no permit, also for the leases that it lacks.
+    private async Task<bool> MayFoundAsync() => journal.Server is { } own
+        && (await own.Health.HasEntriesAsync(own.Settings.Cluster).ConfigureAwait(false)
+            || own.Permit.IsValid(own.System.Scheduler.Now));
+
+    private async Task FoundAsync(LeaseStore leases, string founded)
+    {
+        await InitAsync(store, "the store of the leases").ConfigureAwait(false);
+        if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is null)
+        {
+            await InitAsync(journal.Client, "the journal").ConfigureAwait(false);
+            await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
+        }
+
+        await AdoptRulesAsync(leases).ConfigureAwait(false);
+    }
+
+    // A leader of 0.8.0 refuses that until every server has told its release.
+    private async Task AdoptRulesAsync(LeaseStore leases)
     {
         while (!leases.IsDisposed)
         {
             try
             {
-                await journal.ExecuteAsync(mark).ConfigureAwait(false);
+                await journal.Client.ExecuteAsync(new AdoptRules().Encode()).ConfigureAwait(false);
                 return;
             }
             catch (NotPermittedException)
@@ -79,10 +88,9 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
         }
     }
 
-    private async Task<bool> InitAsync(RaftClient group, string name)
+    private async Task InitAsync(RaftClient group, string name)
     {
         var isNew = await new RaftAdminClient(group).InitAsync(timeout: Timeout).ConfigureAwait(false);
         if (isNew) log.Info("All servers were empty, and have bootstrapped {0}.", name);
-        return isNew;
     }
 }

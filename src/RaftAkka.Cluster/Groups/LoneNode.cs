@@ -1,14 +1,12 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.DependencyInjection;
-using Akka.Event;
-using Microsoft.Extensions.Hosting;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence;
-using RaftAkka.Telemetry;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Groups;
 
-/// <summary>What differs for a node without a list of servers, which is meant for development.</summary>
+/// <summary>What differs for a node without a list of servers, which is only for development.</summary>
 internal static class LoneNode
 {
     /// <summary>Keeps Akka's breaker from ending a call before the journal's client does.</summary>
@@ -24,32 +22,24 @@ internal static class LoneNode
         }
         """;
 
-    /// <summary>Warns outside of development, and returns the journal's defaults.</summary>
-    public static Config Prepare(ActorSystem system, ILoggingAdapter log)
+    /// <summary>Returns the journal's defaults.</summary>
+    /// <exception cref="RaftConfigurationException">The node is deployed.</exception>
+    public static Config Prepare(ActorSystem system)
     {
-        if (!IsInDevelopment(system))
-            log.Warning(
-                LogId.SettingDoubtful,
-                "This node has no list of servers, and its environment is {0}. Each instance that starts "
-                + "like this is a cluster of its own, with its own journal. Give WithRaftCluster or "
-                + "{1}.servers the list, even if it has only this node. For development, set "
-                + "DOTNET_ENVIRONMENT={2}.",
-                EnvironmentOf(system), ClusterPlan.Section, Environments.Development);
+        if (ApplicationEnvironment.IsDeployed(system))
+            throw new RaftConfigurationException(ClusterPlan.Owner, [
+                "The list of servers is missing, and the environment is "
+                + $"{ApplicationEnvironment.NameOf(system)}. "
+                + "Each instance would keep a journal of its own. Give WithRaftCluster the addresses of the "
+                + "servers, for example in RaftCluster:Servers. A single instance lists itself, such as "
+                + "127.0.0.1:4051, and keeps its data. For development, set DOTNET_ENVIRONMENT=Development. "
+                + "In a test, add WithExtension<JournalTestKitProvider>().",
+            ]);
 
         // These defaults would hide the values of a file.
         var file = system.Settings.Config.GetString($"{ClusterPlan.Section}.config-file");
-        return IsInDevelopment(system) && string.IsNullOrEmpty(file) ? DevelopmentSettings : Config.Empty;
-    }
-
-    public static bool IsInDevelopment(ActorSystem system) =>
-        EnvironmentOf(system).Equals(Environments.Development, StringComparison.OrdinalIgnoreCase);
-
-    private static string EnvironmentOf(ActorSystem system)
-    {
-        var host = system.Settings.Setup.Get<DependencyResolverSetup>().HasValue
-            ? DependencyResolver.For(system).Resolver.GetService<IHostEnvironment>()
-            : null;
-        return host?.EnvironmentName ?? Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
-            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? Environments.Production;
+        return ApplicationEnvironment.IsDevelopment(system) && string.IsNullOrEmpty(file)
+            ? DevelopmentSettings
+            : Config.Empty;
     }
 }

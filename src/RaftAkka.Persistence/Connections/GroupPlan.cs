@@ -34,14 +34,10 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <summary>Only a <see cref="TemporaryJournal"/> starts while a tool loads the application.</summary>
     public bool RunsInInspection { get; init; }
 
-    /// <summary>Tells the server whether it needs an operator to found its cluster.</summary>
-    public GroupPlan FoundedByApplication(bool isSo)
-    {
-        if (Server is null || !isSo) return this;
-
-        var settings = Server.Settings with { Founder = FounderKind.Application };
-        return this with { Server = Server with { Settings = settings } };
-    }
+    /// <summary>Tells the server what founds its cluster; null to leave that.</summary>
+    public GroupPlan FoundedBy(FounderKind? founder) => Server is null || founder is not { } kind
+        ? this
+        : this with { Server = Server with { Settings = Server.Settings with { Founder = kind } } };
 
     /// <summary>Lets a new group's numbers begin beyond those of any group that it replaces.</summary>
     public GroupPlan BeginningAsAfterLoss() => Server is null
@@ -129,8 +125,8 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var hasPeers = members.Count > 0 || raft.Has("servers");
         if (mistakes.Count == 0 && MistakeOfKind(raft, directory is not null, hasPeers) is { } mistake)
             mistakes.Add(mistake);
-        var mustNotBegin =
-            !own.Boolean("auto-initialize", true) && !raft.Boolean("join", false) && !raft.Has("servers");
+        var mayBegin = own.Boolean("auto-initialize", true);
+        var mustNotBegin = !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers");
         if (directory is not null && mustNotBegin) RequireJournal(raft, directory, mistakes);
         SettingRules.Require(owner, mistakes);
 
@@ -140,15 +136,20 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             : new NodePlanner([OfServer(directory, isEmbedded), .. sources], mistakes)
                 .Server("raft", _ => new JournalMachine());
         SettingRules.Require(owner, mistakes);
-        if (server is not null && mustNotBegin && server.Settings.BackupRestore is not null)
-            server = server with { Settings = server.Settings with { Founder = FounderKind.RestoreOnly } };
+        FounderKind? founder =
+            mustNotBegin && server?.Settings.BackupRestore is not null ? FounderKind.RestoreOnly
+            : mayBegin || isEmbedded ? null
+            : FounderKind.Operator;
 
         string[] addresses = raft.Has("client.seeds") ? [] : [.. members.Select(member => member.Address)];
         var seeds = SettingValues.Of(NamedValue.Texts("client.seeds", "Seeds", addresses));
         var client = new NodePlanner(server is null ? [seeds, .. sources] : [seeds, server.Values], mistakes)
             .Client("raft", server?.Settings);
         SettingRules.Require(owner, mistakes);
-        return new(server, client with { ListenOn = listenOn }, isEmbedded) { ReadsBack = readsBack };
+        return new GroupPlan(server, client with { ListenOn = listenOn }, isEmbedded)
+        {
+            ReadsBack = readsBack,
+        }.FoundedBy(founder);
     }
 
     // The plugin's empty default must not hide the value of a weaker source.

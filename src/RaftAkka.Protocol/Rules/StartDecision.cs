@@ -43,7 +43,7 @@ internal enum StartReason
     /// <summary>The server needs no other vote, so it first listens for an existing cluster.</summary>
     Listens,
 
-    /// <summary>It has no list of first members until an operator or the application runs init.</summary>
+    /// <summary>It has no list of first members, or no permit to use it, until it gets an init.</summary>
     AwaitsInit,
 
     HasList,

@@ -19,6 +19,11 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
     public bool HasList { get; init; }
 
     /// <summary>
+    /// Whether that list is only from its settings, and neither a permit nor <c>init</c> lets it be used.
+    /// </summary>
+    public bool LacksPermit { get; init; }
+
+    /// <summary>
     /// The recent answer of each other server, or null for a silent one. Null until discovery has a result.
     /// </summary>
     public IReadOnlyList<JoinAnswer?>? Answers { get; init; }

@@ -54,14 +54,18 @@ internal static class StartRule
         var needsNoVotes = facts is { Log: OwnLog.Empty, Peers: PeerSetting.OnlyItself };
         var yields = needsNoVotes && facts.News == ClusterNews.HasWritten;
         var listens = needsNoVotes && !facts.HasListened;
+
+        // It still votes, so one server that is told is enough. Restored entries are the operator's order.
+        var awaitsInit = facts is { Log: OwnLog.Empty, LacksPermit: true };
+        var ofSettings = awaitsInit ? Wait(StartReason.AwaitsInit) : ByList(facts);
         var decision =
             yields ? Join(StartReason.ClusterHasWritten)
             : facts.News != ClusterNews.None ? Join(StartReason.KnowsCluster)
             : IsAnotherRestored(facts) ? Join(StartReason.AnotherIsRestored)
-            : ofBackups ?? (listens ? Wait(StartReason.Listens) : ByList(facts));
+            : ofBackups ?? (listens ? Wait(StartReason.Listens) : ofSettings);
         return decision with
         {
-            MayCampaign = ofBackups is null && !yields && !listens,
+            MayCampaign = ofBackups is null && !yields && !listens && !awaitsInit,
             MayElectEmpty = ofBackups is null,
 
             // A mount or a copy may fill the target late, and an operator may mend it after a refusal.

@@ -7,7 +7,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary><c>raftakka init</c>: founds the cluster of servers with <c>raft.servers</c>.</summary>
+/// <summary><c>raftakka init</c>: founds the cluster of empty servers.</summary>
 internal static class InitVerb
 {
     public static Verb Make(ToolConsole console)
@@ -30,8 +30,8 @@ internal static class InitVerb
     {
         var verb = new Verb(
             "init",
-            "Bootstraps a new cluster. Servers that are configured with raft.servers do not form a new "
-                + "cluster until you run this command. The command waits until all of those servers are "
+            "Bootstraps a new cluster. Run it if empty servers say that they wait for it. The command "
+                + "waits until all servers are "
                 + "running, and then until they have elected a leader. It is safe to run the command twice, "
                 + "but never run it automatically at startup. If all servers had lost their disks, an "
                 + "automatic run would create an empty cluster in place of the lost one. Exit status 0: "

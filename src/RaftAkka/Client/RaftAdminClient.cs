@@ -22,7 +22,7 @@ public sealed class RaftAdminClient(RaftClient raft)
     private static readonly TimeSpan VerifyTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Founds a cluster from running servers with <c>raft.servers</c>, once all of them answer, and waits for its leader.
+    /// Founds a cluster from empty servers, once all of them answer, and waits for its leader.
     /// Never call it at each start: after the loss of all disks, it would found an empty cluster.
     /// </summary>
     /// <param name="progress">Gets what the call waits for, like the handler of <see cref="CaughtUpAsync"/>.</param>

@@ -3,11 +3,14 @@ namespace RaftAkka.Settings;
 /// <summary>What makes a cluster of empty servers. The way of hosting chooses it.</summary>
 internal enum FounderKind
 {
-    /// <summary>An operator, with a list of members in the settings, or with <c>init</c>.</summary>
-    Operator,
+    /// <summary>The servers if they have a <see cref="FoundingPermit"/>, and otherwise an operator.</summary>
+    Servers,
 
-    /// <summary>The application, which runs <c>init</c> in an operator's place.</summary>
+    /// <summary>The application, which runs <c>init</c> if it has that permit.</summary>
     Application,
+
+    /// <summary>Only an operator's <c>init</c>, because <c>auto-initialize</c> is off.</summary>
+    Operator,
 
     /// <summary>Only a restore: the application forbids an empty cluster.</summary>
     RestoreOnly,

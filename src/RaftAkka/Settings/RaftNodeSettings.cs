@@ -35,7 +35,8 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// Where the servers are, in place of <see cref="Members"/>: addresses, a pattern or a DNS name. Such servers
-    /// join the cluster that they find, and only <c>raftakka init</c> founds one. Default: none.
+    /// join the cluster that they find, and only <c>raftakka init</c> or <see cref="InitializeUntil"/> founds one.
+    /// Default: none.
     /// </summary>
     public IReadOnlyList<string> Servers { get; init => field = ServerList.Split(value); } = [];
 
@@ -44,6 +45,13 @@ public sealed record RaftNodeSettings
     /// not be among them. Default: the entry whose host is this machine.
     /// </summary>
     public string? Address { get; init; }
+
+    /// <summary>
+    /// Lets empty servers bootstrap a new cluster without <c>raftakka init</c>, until the end of a day in UTC,
+    /// such as <c>2027-01-06</c>. It only counts within a week of that end, and a server with data ignores it.
+    /// Default: none.
+    /// </summary>
+    public string? InitializeUntil { get; init; }
 
     /// <summary>Whether <see cref="AddressSearch"/> has found this server among <see cref="Servers"/>.</summary>
     internal bool IsResolved { get; init; }

@@ -39,6 +39,8 @@ internal static class SettingTables
             (reader, key, _) => reader.Text(key), SettingRules.Address)
         .Add("join", s => s.Joins, (s, x) => s with { Joins = x },
             (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("initialize-until", s => s.InitializeUntil, (s, x) => s with { InitializeUntil = x },
+            (reader, key, _) => reader.Text(key))
         .Add("member-addresses", s => s.PrefersMembersAddresses, (s, x) => s with { PrefersMembersAddresses = x },
             (reader, key, usual) => reader.OneOf(key, usual, ("file", true), ("log", false)))
         .Add("data-directory", s => s.DataDirectory, (s, x) => s with { DataDirectory = x },

@@ -28,7 +28,7 @@ internal sealed class CountingEntity : ReceivePersistentActor
     public static async Task<IHost> StartAsync(
         Action<AkkaConfigurationBuilder> configure, Action<IServiceCollection>? services = null)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddHealthChecks();
         builder.Services.AddPatientAkka("shop", akka => configure(akka
             .AddHocon(

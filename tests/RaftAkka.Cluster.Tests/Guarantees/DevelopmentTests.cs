@@ -6,8 +6,10 @@ using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
+using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.TestKit;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
@@ -18,7 +20,6 @@ public sealed class DevelopmentTests : IDisposable
 {
     private const int ThreeHours = 3 * 3600;
     private const string Prefix = "akka/leases/";
-    private const string Warning = "has no list of servers";
 
     private readonly TempFolder _folder = new();
 
@@ -40,7 +41,6 @@ public sealed class DevelopmentTests : IDisposable
         var marked = await store.ListAsync($"{Prefix}#place/{LoneLeases.Place}/")
             .Select(mark => mark.Lease).ToHashSetAsync();
 
-        Assert.DoesNotContain(Warning, await alone.ReadLogAsync(), StringComparison.Ordinal);
         Assert.Equal(3, leases.Count);   // The membership, the announcement and the singleton.
         Assert.Equal(marked, leases.Select(lease => lease.Id).ToHashSet());
         Assert.All(leases, lease => Assert.True(lease.TimeToLive > TimeSpan.FromHours(1)));
@@ -70,7 +70,6 @@ public sealed class DevelopmentTests : IDisposable
             akka => akka.WithRaftCluster(_folder.Path, address, address), "Production");
 
         await Within.Eventually("it begins a cluster", () => RaftFormation.Get(listed.System).IsMember);
-        Assert.DoesNotContain(Warning, await listed.ReadLogAsync(), StringComparison.Ordinal);
         Assert.All(
             await StoreOf(listed).ListLeasesPageAsync(),
             lease => Assert.Equal(TimeSpan.FromSeconds(10), lease.TimeToLive));
@@ -81,8 +80,8 @@ public sealed class DevelopmentTests : IDisposable
     public async Task A_listed_server_revokes_no_lease_of_the_application_for_its_length(int seconds)
     {
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
-        await using var listed = await HostedNode.StartAsync(
-            akka => akka.WithRaftCluster(_folder.Path, address, address), "Production");
+        await using var listed =
+            await HostedNode.StartAsync(akka => akka.WithRaftCluster(_folder.Path, address, address));
         await Within.Eventually("it begins a cluster", () => RaftFormation.Get(listed.System).IsMember);
         var store = RaftLeases.Get(listed.System).Store;
         var own = await store.Client.GrantLeaseAsync(TimeSpan.FromSeconds(seconds));
@@ -92,13 +91,23 @@ public sealed class DevelopmentTests : IDisposable
         Assert.NotNull(await store.Client.GetLeaseAsync(own));
     }
 
-    [Fact]
-    public async Task It_warns_outside_development()
+    [Theory, InlineData("Production"), InlineData("Staging")]
+    public async Task It_does_not_start_outside_development(string environment)
     {
-        await using var node =
-            await HostedNode.StartAsync(akka => akka.WithRaftCluster(_folder.Path), "Staging");
+        var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => HostedNode.StartAsync(akka => akka.WithRaftCluster(_folder["data"]), environment));
 
-        Assert.Contains(Warning, await node.ReadLogAsync(), StringComparison.Ordinal);
+        Assert.Contains($"the environment is {environment}", refusal.Message, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(_folder["data"]));
+    }
+
+    [Fact]
+    public async Task It_starts_in_the_test_kit_even_if_that_is_added_afterwards()
+    {
+        await using var node = await HostedNode.StartAsync(
+            akka => akka.WithRaftCluster(_folder.Path).WithExtension<JournalTestKitProvider>(), "Production");
+
+        Assert.True(RaftCluster.Get(node.System).IsEmbedded);
     }
 
     private static KeyValueClient StoreOf(HostedNode node) => new(RaftCluster.Get(node.System).StoreClient);

@@ -20,8 +20,8 @@ public sealed class FirstStartTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(true, "the application then bootstraps it", LogLevel.InfoLevel)]
-    [InlineData(false, "run 'raftakka-journal init'", LogLevel.WarningLevel)]
+    [InlineData(true, "which then bootstrap it", LogLevel.InfoLevel)]
+    [InlineData(false, "run 'raftakka-journal init --cluster shop --seed", LogLevel.WarningLevel)]
     public async Task A_server_that_waits_for_the_others_only_warns_and_advises_init_if_that_is_needed(
         bool autoInitialize, string expected, LogLevel level)
     {

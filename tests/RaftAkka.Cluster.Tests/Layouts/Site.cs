@@ -55,7 +55,7 @@ internal sealed class Site : IDisposable
 
     public async Task<DiaryApplication> StartAsync(Action<AkkaConfigurationBuilder> configure)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddPatientAkka(
             "shop", akka => configure(akka.AddHocon((Config)Settings, HoconAddMode.Prepend)));
         var host = builder.Build();

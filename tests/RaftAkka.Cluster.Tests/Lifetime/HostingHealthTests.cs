@@ -112,7 +112,7 @@ public sealed class HostingHealthTests : IDisposable
     {
         var file = _folder["node.conf"];
         await File.WriteAllTextAsync(file, $"raft {{ {settings} }}");
-        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddHealthChecks().AddRaft();
         if (hosting == "AddRaft") builder.Services.AddRaft(Server);
         else builder.Services.AddPatientAkka("shop", akka => AddTo(Copies.Quiet(akka)));

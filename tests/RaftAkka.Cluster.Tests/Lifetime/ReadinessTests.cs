@@ -58,7 +58,7 @@ public sealed class ReadinessTests : IDisposable
     [Fact]
     public async Task A_program_that_waits_only_for_its_actor_system_ends_after_the_hosts_whole_timeout()
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         var timeout = TimeSpan.FromSeconds(2);
         builder.Services.AddPatientAkka("shop", akka => akka
             .AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend).WithRaftCluster(_folder.Path));

@@ -80,7 +80,7 @@ public sealed class UnfinishedStartTests : IDisposable
 
     internal static async Task RunApplicationAsync(Ending ending, string directory)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddPatientAkka("shop", akka => Copies.Quiet(akka)
             .AddHocon("akka.raft-cluster.stop-delay = 0 s", HoconAddMode.Prepend)
             .WithTypedValues(new TypedValueOptions(typeof(Logbook).Assembly)

@@ -22,7 +22,8 @@ namespace RaftAkka.Hosting.Tests.Planning;
 public sealed class NodePlanTests : IDisposable
 {
     private readonly TempFolder _folder = new();
-    private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(settings: null);
+    private readonly HostApplicationBuilder _builder =
+        Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
 
     public NodePlanTests() => Directory.CreateDirectory(_folder["backups"]);
 

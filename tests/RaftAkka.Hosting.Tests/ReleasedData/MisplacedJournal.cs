@@ -9,7 +9,7 @@ internal static class MisplacedJournal
 {
     public static async Task AssertIsRefusedAsync(string directory)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddPatientAkka(
             "shop", akka => akka.WithRaftCluster(options => options.DataDirectory = directory));
         using var host = builder.Build();

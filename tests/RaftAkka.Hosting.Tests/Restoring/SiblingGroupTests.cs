@@ -81,7 +81,7 @@ public sealed class SiblingGroupTests : IDisposable
         Directory.CreateDirectory(_folder["backups"]);
         new SampleBackups(new FolderTarget(_folder["backups"]), "stock").WriteAll();
         var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Services.AddPatientAkka("shop", akka => akka
             .WithRaft(Server("orders")).WithRaft(Server("stock"))
             .WithRaftClient(options => options.Group = "orders"));
@@ -114,7 +114,7 @@ public sealed class SiblingGroupTests : IDisposable
     public async Task Groups_that_are_added_in_different_ways_know_each_other(string one, string other)
     {
         Directory.CreateDirectory(_folder["backups"]);
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         string[] ways = [one, other];
         if (ways.Contains("AddRaft")) builder.Services.AddRaft("orders", Alone("orders"));
         builder.Services.AddPatientAkka("shop", akka =>

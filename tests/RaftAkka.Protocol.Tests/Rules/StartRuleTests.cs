@@ -41,6 +41,18 @@ public sealed class StartRuleTests
     }
 
     [Fact]
+    public void Without_a_permit_it_only_votes_unless_it_has_restored_data()
+    {
+        var unpermitted = Fresh with { LacksPermit = true };
+
+        AssertDecides(Wait, AwaitsInit, unpermitted);
+        AssertElection(unpermitted, mayCampaign: false, mayElectEmpty: true);
+        Assert.False(StartRule.Decide(unpermitted with { News = ClusterNews.Exists }).MayCampaign);
+        AssertDecides(Bootstrap, HasList, unpermitted with { Log = OwnLog.Other });
+        AssertDecides(Restore, IsFirstOfEmptyServers, BackedUp with { LacksPermit = true });
+    }
+
+    [Fact]
     public void A_server_that_knows_of_a_cluster_neither_bootstraps_nor_restores()
     {
         AssertDecides(Join, KnowsCluster, Fresh with { News = ClusterNews.Exists });

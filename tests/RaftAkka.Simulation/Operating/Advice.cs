@@ -1,4 +1,5 @@
 using RaftAkka.Server.Healing;
+using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Simulation.Operating;
@@ -19,7 +20,7 @@ internal sealed class Advice
     private Advice(string sample) =>
         _words = sample.Split($"{AnyNumber}", StringSplitOptions.RemoveEmptyEntries);
 
-    public static Advice Init { get; } = new(HealingTexts.WaitsForInit);
+    public static Advice Init { get; } = new(StartTexts.WaitsForInit($"{AnyNumber}"));
 
     public static Advice MountOrReplaceEmpty { get; } = new(HealingTexts.NeedsReplaceEmpty);
 

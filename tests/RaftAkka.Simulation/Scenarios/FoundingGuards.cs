@@ -19,7 +19,7 @@ internal static class FoundingGuards
                     ? answer with { Standing = Standing.Founds, Members = founders }
                     : message;
 
-        cluster.Waits(cluster.World[1], "run 'raftakka init'");
+        cluster.Waits(cluster.World[1], "run 'raftakka init --cluster");
 
         Assert.Null(cluster.World.Leader);
     }

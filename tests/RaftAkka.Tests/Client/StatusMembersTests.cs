@@ -197,7 +197,7 @@ public sealed class StatusMembersTests : ClientTest
     {
         Healing = HealingStep.Searching,
         Address = server.Address,
-        Problems = [RaftAkka.Server.Healing.HealingTexts.WaitsForInit],
+        Problems = [RaftAkka.Server.Startup.StartTexts.WaitsForInit("raftakka init")],
     };
 
     private ServerStatus Sound(PlayedServer server, PlayedServer? leader) => new(

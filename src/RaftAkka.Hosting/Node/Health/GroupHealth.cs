@@ -113,6 +113,11 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
             _ => "it has not applied everything that is committed, or has no contact with the leader",
         };
 
+    /// <summary>Whether the server answers that its log has entries, its own or restored ones.</summary>
+    public async Task<bool> HasEntriesAsync(ClusterId cluster) =>
+        await AskAsync(new AskStatus(cluster, group), Timeout, default).ConfigureAwait(false)
+            is ServerStatus { LastIndex.Value: > 0 };
+
     // Null without an answer: the server has stopped or hangs, or the caller does not wait.
     private async Task<object?> AskAsync(object question, TimeSpan timeout, CancellationToken stop)
     {

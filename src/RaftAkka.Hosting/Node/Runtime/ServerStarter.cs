@@ -54,7 +54,7 @@ internal sealed record ServerStarter(
             SettingWarnings.Log(share.Host.System, Warnings);
             ApplicationSystem.RequireTransportForTls(share.Host.System);
             share.Host.Groups[Settings.Group.Value].Access = TlsSettings.From(Config)?.Access;
-            var group = new HostedGroup(share.Host, Settings, Machine, OnEvent, share);
+            var group = new HostedGroup(share.Host, Owner.Application, Settings, Machine, OnEvent, share);
             if (Memory is not null) share.Host.Memory.Claim(group, Memory);
             return group;
         }

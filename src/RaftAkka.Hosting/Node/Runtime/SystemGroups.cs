@@ -42,7 +42,7 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         RequireFirstServer(settings.Group);
         ApplicationSystem.RequireAddressOf(application, settings);
         TlsCheck.Run(application.Settings.Config, settings, application.Scheduler.Now);
-        var server = new HostedGroup(RaftHost.Of(application), settings, machine);
+        var server = new HostedGroup(RaftHost.Of(application), application, settings, machine);
         _servers[settings.Group.Value] = server;
         runtime.Add(server);
         runtime.OnStop(StopSteps.TransferLeadership, server.HandOverAsync, server.HandOverLimit);

@@ -28,12 +28,13 @@ internal sealed class HostedGroup : IRaftServer
 
     /// <summary>Starts the server.</summary>
     /// <param name="host">Its host.</param>
+    /// <param name="application">The application's actor system or services.</param>
     /// <param name="settings">Its valid settings.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
     /// <param name="onEvent">Gets the node's events, one at a time.</param>
     /// <param name="share">Its share in the host; null in the application's own actor system.</param>
     public HostedGroup(
-        RaftHost host, RaftNodeSettings settings, Func<IStateMachine> machine,
+        RaftHost host, object application, RaftNodeSettings settings, Func<IStateMachine> machine,
         Action<HostedGroup, object>? onEvent = null, HostShare? share = null)
     {
         (_host, Settings, Share) = (host, settings, share);
@@ -52,6 +53,7 @@ internal sealed class HostedGroup : IRaftServer
                 Props.Create(() => new Listener(listen)).WithDeploy(Deploy.Local)),
             Links = host.IsRemote ? parts.Links : null,
             Memory = host.Memory,
+            IsDeployed = ApplicationEnvironment.IsDeployed(application),
         };
         Node = StartNode(host.Groups[settings.Group.Value]);
         _nodeEnded = Node.WatchAsync();
@@ -78,6 +80,9 @@ internal sealed class HostedGroup : IRaftServer
     public IActorRef Node { get; }
 
     public Log.DiskMeter? Meter => _parts.Meter;
+
+    /// <summary>Whether empty servers may bootstrap this group without an operator.</summary>
+    public FoundingPermit Permit => new(Settings, _parts.IsDeployed);
 
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _host.Groups[Settings.Group.Value].View;

@@ -8,7 +8,6 @@ using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Startup;
 using RaftAkka.Server.State;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Healing;
 
@@ -230,14 +229,14 @@ internal sealed class Applicant
                 WithUnanswered(restore));
 
         // The bootstrap and the refusals have their own problems.
-        if (Damage is null && (!Discovers || _wasRefused)) return null;
+        var awaitsInit = decision.Reason == StartReason.AwaitsInit;
+        if (Damage is null && (_wasRefused || !(Discovers || awaitsInit))) return null;
 
         var waits = Damage is null ? HealingTexts.WaitsForLeader : HealingTexts.WaitsForLeaderWithDamage;
         var step = decision.Reason == StartReason.KnowsCluster ? waits
-            : !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
+            : !awaitsInit && !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
             : decision.Reason == StartReason.AnotherIsRestored ? HealingTexts.WaitsForRestoredServer
-            : _server.Settings.Founder == FounderKind.Application ? HealingTexts.WaitsForAllServers
-            : HealingTexts.WaitsForInit;
+            : Starter.InitStep;
         return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission, WithUnanswered(step));
     }
 
@@ -250,10 +249,9 @@ internal sealed class Applicant
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
         if (Step() is not var (step, text)) return;
 
-        // Every first start of an application has these steps. If they last, a copy or a volume is missing.
-        if (_server.Settings.Founder == FounderKind.Application && step == HealingStep.Searching
-            && Starter.Founding.News == ClusterNews.None && Starter.BackupStep is null
-            && _server.Now - _begunAt < FirstStartTime)
+        // Every first start with a permit has these steps. If they last, a copy or a volume is missing.
+        if (step == HealingStep.Searching && Starter.Founding.News == ClusterNews.None
+            && Starter.BackupStep is null && _server.Now - _begunAt < FirstStartTime && Starter.HasPermit)
             _server.Events.AwaitsFirstStart(text);
         else
             _server.Events.AwaitsCluster(text);

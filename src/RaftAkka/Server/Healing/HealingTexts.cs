@@ -5,14 +5,6 @@ namespace RaftAkka.Server.Healing;
 /// <summary>The steps of joining and rejoining, as sentences for the operator.</summary>
 internal static class HealingTexts
 {
-    public const string WaitsForInit =
-        "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
-        + "servers, and run 'raftakka init'.";
-
-    public const string WaitsForAllServers =
-        "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
-        + "servers: the application then bootstraps it.";
-
     public const string WaitsForRestoredServer =
         "Another server has restored a backup. It waits until that server has bootstrapped the cluster, and "
         + "then gets the data from there.";

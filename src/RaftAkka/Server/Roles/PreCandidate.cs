@@ -92,7 +92,9 @@ internal sealed class PreCandidate : Role
     {
         CheckWaiting();
         Context.Bootstrap.WarnIfDue();
-        if (Disk.IsImpaired) Frame.BecomeFollower(leader: null);   // It could not store its own vote.
+
+        // An impaired disk could not store the server's own vote, and a permit to bootstrap may have expired.
+        if (Disk.IsImpaired || !Context.Starter.Decision.MayCampaign) Frame.BecomeFollower(leader: null);
         else Frame.BecomePreCandidate(election: Election);
     }
 

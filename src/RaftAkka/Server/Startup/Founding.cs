@@ -12,7 +12,8 @@ namespace RaftAkka.Server.Startup;
 /// <summary>
 /// <c>raftakka init</c>: gives servers that find each other the list for their <see cref="Bootstrap"/>. The
 /// server that the operator asks makes the list once all others have answered as empty, and they take it from
-/// its answers. The list lapses soon, so that servers that lose their disks later never find it.
+/// its answers. Servers with <c>raft.members</c> have their list, and only lack the order to use it. Both
+/// lapse soon, so that servers that lose their disks later never find them.
 /// </summary>
 internal sealed class Founding(ServerContext server, Members members, Survey survey)
 {
@@ -33,9 +34,12 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     /// <inheritdoc cref="StartFacts.HasListened"/>
     public bool HasListened => server.Now >= _listensUntil;
 
+    /// <summary>Whether this server has just accepted an <c>init</c>.</summary>
+    public bool IsTold => server.Now < _toldUntil;
+
     /// <summary>What this server knows of a cluster, unless it leads one.</summary>
     public Standing Standing => FoundingRule.StandingOf(
-        HasData, hasHeard: survey.HasSeenCluster || HeardFrom is not null, isTold: server.Now < _toldUntil);
+        HasData, hasHeard: survey.HasSeenCluster || HeardFrom is not null, IsTold);
 
     public ClusterNews News =>
         HeardFrom is not null ? ClusterNews.HasWritten
@@ -93,14 +97,14 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
                 + "= on. A new cluster needs servers that have all started with empty directories");
 
         if (obstacle is not null) return obstacle;
-        if (!Discovers)
-            return Answer(InitOutcome.Founding, "servers with raft.members found their cluster when all run");
         if (survey.Discovered is not { } others)
             return Answer(InitOutcome.Waiting, "it has no addresses yet");
         if (survey.Unanswered.ToArray() is { Length: > 0 } missing)
             return Answer(InitOutcome.Waiting, $"no answer from {string.Join(", ", missing)}");
         if (!HasListened)
             return Answer(InitOutcome.Waiting, "it has just started, and listens for an existing cluster");
+
+        if (!Discovers) return Begin(members.Current);
 
         var own = server.Settings.IsSpare ? null : new Member(server.Id, server.Settings.OwnAddress!);
         var founders = FoundingRule.Founders(own, others, address => survey.AnswerOf(address)!);
@@ -112,9 +116,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (founders.Length > Configuration.MembersMax)
             return Answer(InitOutcome.Refused, $"it finds more than {Configuration.MembersMax} servers");
 
-        _toldUntil = server.Now + Lifetime;
-        Take(Configuration.Of(founders));
-        return Answer(InitOutcome.Founding, $"its members are {members.Current}");
+        return Begin(Configuration.Of(founders));
     }
 
     public void OnAnswer(JoinAnswer answer)
@@ -132,6 +134,13 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index == LogIndex.Zero
             && (survey.LatestMembers is not null || (Discovers && server.Now >= _keptUntil)))
             members.Assume(Configuration.Empty);
+    }
+
+    private InitAnswer Begin(Configuration founders)
+    {
+        _toldUntil = server.Now + Lifetime;
+        Take(founders);
+        return Answer(InitOutcome.Founding, $"its members are {members.Current}");
     }
 
     private void Take(Configuration founders)

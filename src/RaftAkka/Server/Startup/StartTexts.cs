@@ -4,15 +4,28 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Startup;
 
-/// <summary>What backups mean for a server without a cluster, as sentences for the operator.</summary>
+/// <summary>What a server without a cluster waits for, as sentences for the operator.</summary>
 internal static class StartTexts
 {
+    public const string WaitsForAllServers =
+        "It belongs to no cluster, and has found none. If this is a new cluster, start all of its servers, "
+        + "which then bootstrap it.";
+
     public const string AwaitsFounders =
         "It has restored a backup, and bootstraps the cluster once the others answer with empty directories.";
 
     public const string JoinsWithData =
         "It has data without members, and raft.join = on, so it waits for a leader. If you have restored a "
         + "file with --cluster on all servers, stop them all, and start them once with raft.join = off.";
+
+    // The command of an application's operator covers both of its groups.
+    public static string InitCommandOf(RaftNodeSettings own) =>
+        $"raftakka init --cluster {own.Cluster} --seed {own.OwnAddress}"
+        + (own is { Founder: FounderKind.Servers, Group.Value: not "raft" } ? $" --group {own.Group}" : "");
+
+    public static string WaitsForInit(string command) =>
+        "It belongs to no cluster, and has found none. If its cluster has run before, mount the volumes, or "
+        + $"restore a backup. If this is a new cluster, start all of its servers, and run '{command}' once.";
 
     public static string AreUnknown(string? failure) =>
         "It bootstraps no cluster until it knows that its backup target has no "

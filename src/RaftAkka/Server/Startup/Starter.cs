@@ -18,6 +18,7 @@ internal sealed class Starter
     private readonly Survey _survey;
     private readonly PeerSetting _peers;
     private readonly RestoreSetting _restore;
+    private readonly FoundingPermit _permit;
     private readonly TargetListings? _listings;
     private readonly RestoreAttempts? _attempts;
     private readonly TargetNotice? _notice;
@@ -27,6 +28,7 @@ internal sealed class Starter
         (_server, _members, _survey) = (server, members, survey);
         _peers = PeersOf(server.Settings, server.Parts.Start);
         _restore = RestoreOf(server.Settings);
+        _permit = new FoundingPermit(server.Settings, server.Parts.Start.IsDeployed);
         Founding = new Founding(server, members, survey);
         OldCluster = new OldCluster(server);
         if (server.Parts.Start.Backups is not { } source) return;
@@ -52,16 +54,14 @@ internal sealed class Starter
     /// <summary>The decision in sentences, if backups are its reason; otherwise null.</summary>
     public string? BackupStep => StepOf(Facts);
 
-    /// <summary>
-    /// Whether the server is empty, and has found no sign of a cluster while it listened. One that is set to
-    /// restore must also know that there are no backups.
-    /// </summary>
-    /// <remarks>The messages of a cluster without a founding id bring no news, but name a leader.</remarks>
-    public bool MayBeNewCluster => _server.View.Current.Leader is null && Facts is
-    {
-        Log: OwnLog.Empty, HasListened: true, News: ClusterNews.None, Target: not TargetState.HasBackups,
-        Restore: not RestoreSetting.Required,
-    } && (_restore == RestoreSetting.Off || Decision.MayElectEmpty);
+    /// <summary>What a server that waits for <c>init</c> tells the operator.</summary>
+    public string InitStep => HasPermit
+        ? StartTexts.WaitsForAllServers
+        : StartTexts.WaitsForInit(StartTexts.InitCommandOf(_server.Settings))
+            + $" {_permit.Advice(_server.CalendarTime)}".TrimEnd();
+
+    /// <summary>Whether the servers, or their application, bootstrap the cluster without an operator.</summary>
+    public bool HasPermit => _permit.IsValid(_server.CalendarTime);
 
     private string Target => _server.Settings.BackupTarget!;
 
@@ -71,6 +71,8 @@ internal sealed class Starter
         News = Founding.News,
         HasListened = Founding.HasListened,
         HasList = !_members.Current.IsEmpty,
+        LacksPermit = Log == OwnLog.Empty && _server.Settings.Servers.Count == 0 && !Founding.IsTold
+            && !HasPermit,
         Answers = _survey.Discovered?.Select(_survey.AnswerOf).ToArray(),
         HearsOldCluster = OldCluster.Sender is not null,
         MustTellTarget = _notice?.IsDue == true,
@@ -106,6 +108,10 @@ internal sealed class Starter
         {
             case { Action: StartAction.Restore }: Restore(); break;
             case { Reason: StartReason.IsRestored }: Founding.OnInit(obstacle: null); break;
+            case { Reason: StartReason.AwaitsInit } when _server.Settings.Founder == FounderKind.Servers
+                && HasPermit:
+                Founding.OnInit(obstacle: null);
+                break;
             case { Reason: StartReason.TellsTarget }: _notice!.Advance(_members.Current); break;
             case { Action: StartAction.Refuse } when _peers == PeerSetting.Unreachable:
                 throw new InvalidOperationException(BackupStep);

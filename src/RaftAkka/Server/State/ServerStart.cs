@@ -25,6 +25,9 @@ internal sealed record ServerStart
     /// </summary>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
+    /// <summary>Whether the server runs outside Development and the test kit.</summary>
+    public bool IsDeployed { get; init; }
+
     /// <summary>The backups that may exist of an earlier cluster; null without a backup target.</summary>
     public IRestoreSource? Backups { get; init; }
 

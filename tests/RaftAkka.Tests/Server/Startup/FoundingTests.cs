@@ -57,12 +57,12 @@ public sealed class FoundingTests : ServerStory
     public void A_server_that_waits_for_a_restored_one_does_not_advise_init()
     {
         HasListened(ofBea: IsEmpty(Bea));
-        Assert.Contains(Status().Problems, problem => problem.Contains(" init'", StringComparison.Ordinal));
+        Assert.Contains(Status().Problems, problem => problem.Contains(" init ", StringComparison.Ordinal));
 
         Bea.Says(IsEmpty(Bea) with { IsRestored = true });
 
         var problems = string.Join('\n', Status().Problems);
-        Assert.DoesNotContain(" init'", problems, StringComparison.Ordinal);
+        Assert.DoesNotContain(" init ", problems, StringComparison.Ordinal);
         Assert.Contains("Another server has restored a backup", problems, StringComparison.Ordinal);
     }
 

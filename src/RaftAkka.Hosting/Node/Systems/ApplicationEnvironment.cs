@@ -1,0 +1,35 @@
+using Akka.Actor;
+using Akka.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Hosting.Systems;
+
+/// <summary>Tells where an application runs, from its actor system or its services.</summary>
+internal static class ApplicationEnvironment
+{
+    /// <summary>The environment of its host; without a host, that of the process.</summary>
+    public static string NameOf(object application) =>
+        HostOf(application)?.EnvironmentName ?? ProcessEnvironment.Name;
+
+    public static bool IsDevelopment(object application) =>
+        ProcessEnvironment.IsDevelopment(NameOf(application));
+
+    /// <summary>Whether it runs outside Development and the test kit.</summary>
+    public static bool IsDeployed(object application) =>
+        !IsDevelopment(application) && !(application is ActorSystem system && HasTestKit(system));
+
+    // The list also has the extensions that have yet to start.
+    private static bool HasTestKit(ActorSystem system) => system.Settings.Config
+        .GetStringList("akka.extensions", [])
+        .Any(name => name.StartsWith("RaftAkka.TestKit.", StringComparison.Ordinal));
+
+    private static IHostEnvironment? HostOf(object application) => application switch
+    {
+        IServiceProvider services => services.GetService<IHostEnvironment>(),
+        ActorSystem system when system.Settings.Setup.Get<DependencyResolverSetup>().HasValue =>
+            DependencyResolver.For(system).Resolver.GetService<IHostEnvironment>(),
+        _ => null,
+    };
+}

@@ -1,0 +1,72 @@
+using System.Globalization;
+using RaftAkka.Backups;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+
+namespace RaftAkka.Settings;
+
+/// <summary>
+/// Whether empty servers may bootstrap a cluster without an operator's <c>init</c>. They cannot tell a first
+/// start from the loss of all volumes, so a deployment needs a permit. It expires, so it may be forgotten.
+/// </summary>
+/// <param name="settings">The settings of a server.</param>
+/// <param name="isDeployed">Whether the server runs outside Development and the test kit.</param>
+internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
+{
+    private const string Setting = "InitializeUntil (in HOCON, initialize-until)";
+
+    private static readonly TimeSpan LifetimeMax = TimeSpan.FromDays(7);
+
+    private readonly ServerList _servers = new(settings.Servers);
+
+    // Two servers that each see only a part of the DNS records would bootstrap two clusters.
+    private bool IsPossible =>
+        settings.Founder is FounderKind.Servers or FounderKind.Application && _servers.DnsNames.Count == 0;
+
+    // A single server of an application is on loopback in production, too. Other servers with raft.servers
+    // promise to wait for init.
+    private bool IsImplied => settings switch
+    {
+        { Servers.Count: 0 } => !isDeployed || settings.Members.All(IsLocal),
+        { Founder: FounderKind.Application } =>
+            !isDeployed || (_servers.Listed.Count > 1 && _servers.Listed.All(Addresses.IsLoopback)),
+        _ => false,
+    };
+
+    public bool IsValid(DateTimeOffset now) =>
+        IsPossible && (IsImplied || (Text is { } text && FaultOf(text, now) is null));
+
+    /// <summary>The other way to a new cluster than <c>init</c>, in sentences; empty without one.</summary>
+    public string Advice(DateTimeOffset now)
+    {
+        var cure = $"set {Setting} to {now.UtcDateTime.AddDays(1):yyyy-MM-dd}, and restart the server.";
+        return Text switch
+        {
+            null => IsPossible ? $"In place of that command, you can {cure}" : "",
+            _ when !IsPossible => $"{Setting} does not count, because "
+                + (_servers.DnsNames.Count > 0 ? "the servers come from dns:." : "AutoInitialize is false."),
+            var text => $"Its permit '{MessageText.Line(text)}' {FaultOf(text, now)}. For a new one, {cure}",
+        };
+    }
+
+    private string? Text => string.IsNullOrWhiteSpace(settings.InitializeUntil)
+        ? null
+        : settings.InitializeUntil.Trim();
+
+    private static bool IsLocal(MemberAddress member) =>
+        member.Address == Addresses.Placeholder || Addresses.IsLoopback(member.Address);
+
+    private static string? FaultOf(string text, DateTimeOffset now) => (EndOf(text) - now) switch
+    {
+        null => "is neither a date nor a time with its zone",
+        { Ticks: <= 0 } => "has expired",
+        var left when left > LifetimeMax => "lasts over a week, so it does not count",
+        _ => null,
+    };
+
+    // A time of day alone, which .NET's lenient parser takes for today's, would never expire.
+    private static DateTimeOffset? EndOf(string text) =>
+        DateOnly.TryParseExact(text, "yyyy-M-d", CultureInfo.InvariantCulture, default, out var day)
+            ? new DateTimeOffset(day, TimeOnly.MaxValue, TimeSpan.Zero)
+            : (RestoreTimes.GoalOf(text) as RestoreGoal.Time)?.Moment;
+}
