@@ -146,23 +146,27 @@ spec:
         runAsGroup: 1654
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch   # Otherwise each mount opens the data to the group.
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  app: shop
-      # With one server in each of three zones, the cluster survives the loss of a zone. If all nodes have this label,
-      # DoNotSchedule makes that a rule.
+      # Only the servers count, so clients run on any node. When you add servers, extend both lists and raise minDomains.
       topologySpreadConstraints:
+        # No two servers share a node.
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          minDomains: 3
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels:
+              app: shop
+            matchExpressions:
+              - { key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"] }
+        # With one server in each of three zones, the cluster survives the loss of a zone. If all nodes have this label,
+        # DoNotSchedule makes that a rule.
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app: shop
-            matchExpressions:   # Only the servers count. Extend the list when you add servers.
+            matchExpressions:
               - { key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"] }
       containers:
         - name: shop

@@ -140,16 +140,18 @@ spec:
         runAsGroup: 1654
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch   # Otherwise each mount opens the data to the group.
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  app: raftakka
-      # With one server in each of three zones, the cluster survives the loss of a zone. If all nodes have this label,
-      # DoNotSchedule makes that a rule.
       topologySpreadConstraints:
+        # Three servers never share a node. More servers share one only if each of at least three nodes has a server.
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          minDomains: 3
+          nodeTaintsPolicy: Honor   # Otherwise a node that takes no pods would count as one without a server.
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels:
+              app: raftakka
+        # With one server in each of three zones, the cluster survives the loss of a zone. If all nodes have this label,
+        # DoNotSchedule makes that a rule.
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway

@@ -37,3 +37,29 @@ start_controllers() {
   daemon kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 \
     --use-service-account-credentials "$@"
 }
+
+# Nothing provides volumes here, so the scheduler ignores them.
+start_scheduler() {
+  cat >"$work/scheduler.yaml" <<YAML
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+clientConnection: { kubeconfig: $KUBECONFIG }
+leaderElection: { leaderElect: false }
+profiles:
+  - plugins:
+      multiPoint:
+        disabled: [{ name: VolumeBinding }, { name: VolumeZone }, { name: NodeVolumeLimits }]
+YAML
+  daemon kube-scheduler --config "$work/scheduler.yaml" --secure-port 0 "$@"
+}
+
+# add_node NAME: a node without a kubelet, which has room for all pods.
+add_node() {
+  kubectl create -f - >/dev/null <<YAML
+apiVersion: v1
+kind: Node
+metadata: { name: $1, labels: { kubernetes.io/hostname: $1 } }
+status: { allocatable: { cpu: "32", memory: 128Gi, pods: "110" } }
+YAML
+  kubectl taint node "$1" node.kubernetes.io/not-ready- >/dev/null
+}

@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
 # No rollout of a manifest in docs/deployment stops a server while another is down, and starts, restarts and scaling still work.
-# The namespaces enforce the Pod Security Standard "restricted".
-# The API server and the controller are real. There is no kubelet: the script reports the pods' states in its place.
+# A manifest also scales beyond its nodes. The namespaces enforce the Pod Security Standard "restricted".
+# The API server, the controllers and the scheduler are real.
+# There is no kubelet: the script reports the pods' states in its place.
 #
 #   tests/campaigns/operations/rollout.sh [FLAG...]
 #
-# The flags go to both programs, such as --feature-gates=MaxUnavailableStatefulSet=true. MANIFESTS names another folder of
+# The flags go to all three programs, such as --feature-gates=MaxUnavailableStatefulSet=true. MANIFESTS names another folder of
 # manifests. control-plane.sh says what to install.
 source "$(dirname "$0")/control-plane.sh"
 RAFTAKKA=unused isolate "$@"
 flags=$*
 start_api_server "$@"
-start_controllers --controllers statefulset,serviceaccount "$@"
+start_controllers --controllers statefulset,serviceaccount,disruption "$@"
 
 # report STATE ORDINAL...: a pod that is "up" is ready, and one that is "down" runs but is not ready.
 report() {
@@ -140,6 +141,64 @@ check() {
   check_scaling_and_restarts
 }
 
+# Prints the number of pods on each node that has any, and a question mark for each pod that the scheduler has refused.
+# A pod that the scheduler has not yet judged prints nothing. The arguments go to kubectl.
+placement() {
+  local pods
+  pods=$(kubectl get pods "$@" -o jsonpath='{range .items[*]}{.spec.nodeName}:{.status.conditions[*].reason}{"\n"}{end}')
+  { awk -F: '$1 { n[$1]++ } END { for (node in n) print n[node] }' <<<"$pods" | sort; sed -n 's/^:Unschedulable$/?/p' <<<"$pods"; } | xargs
+}
+
+# expect_placement PATTERN WHAT [KUBECTL_ARGUMENT...]
+expect_placement() {
+  local end=$((SECONDS + 30))
+  until [[ $(placement "${@:3}") =~ ^$1$ ]]; do
+    [ "$SECONDS" -lt "$end" ] || { echo "FAILED  $manifest: $2: the placement is '$(placement "${@:3}")', not '$1'" >&2; exit 1; }
+    sleep 0.2
+  done
+  ok "$manifest: $2"
+}
+
+may_evict() {
+  echo "{ \"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": { \"name\": \"$1\" } }" |
+    kubectl create --raw "/api/v1/namespaces/${manifest%.yaml}/pods/$1/eviction?dryRun=All" -f -
+}
+is_stopping() { [ -n "$(kubectl get pod "$1" -o 'jsonpath={.metadata.deletionTimestamp}')" ]; }
+
+# check_placement MANIFEST NAME, after its other checks. Without a kubelet, only force removes a pod that has a node.
+check_placement() {
+  manifest=$1 name=$2
+  local first=(--selector 'apps.kubernetes.io/pod-index in (0, 1, 2)') node
+  kubectl config set-context --current --namespace "${manifest%.yaml}" >/dev/null
+  for node in control-plane a b; do add_node "$node"; done
+  kubectl taint node control-plane node-role.kubernetes.io/control-plane:NoSchedule >/dev/null
+  change '"replicas": 3'
+  expect_placement '1 1 \?' "on two nodes, the third server waits"
+  add_node c
+  expect_placement '1 1 1' "on three nodes, each server has its own"
+
+  change '"replicas": 5'
+  expect_placement '(1 2 2|1 1 3)' "five pods run on three nodes"
+  report up 0 1 2 3 4
+  eventually may_evict "$name-0"
+  ok "$manifest: a node can then be drained"
+
+  node=$(kubectl get pod "$name-0" -o 'jsonpath={.spec.nodeName}')
+  kubectl cordon "$node" >/dev/null
+  kubectl delete pod "$name-0" --force &>/dev/null
+  expect_placement '1 1 \?' "the server of a drained node does not move in with another" "${first[@]}"
+  kubectl uncordon "$node" >/dev/null
+  expect_placement '1 1 1' "it returns to its node" "${first[@]}"
+  report up 0
+
+  change "$(image v5)"
+  eventually is_stopping "$name-4"
+  ok "$manifest: a rollout of five pods begins"
+  kubectl delete statefulset "$name" >/dev/null
+  kubectl delete pods --all --force &>/dev/null
+  kubectl delete nodes --all >/dev/null
+}
+
 mkdir "$work/journal"
 cp "$files"/kubernetes{,-journal}.yaml "$work/journal"
 sed -n 's/^#   \(resources\|patches\)/\1/p' "$files/kubernetes-journal.yaml" >"$work/journal/kustomization.yaml"
@@ -147,3 +206,7 @@ sed -n 's/^#   \(resources\|patches\)/\1/p' "$files/kubernetes-journal.yaml" >"$
 check kubernetes.yaml raftakka -f "$files/kubernetes.yaml"
 check kubernetes-journal.yaml raftakka -k "$work/journal"
 check kubernetes-application.yaml shop -f "$files/kubernetes-application.yaml"
+
+start_scheduler "$@"
+check_placement kubernetes-application.yaml shop
+check_placement kubernetes.yaml raftakka
