@@ -9,6 +9,12 @@ if (args is ["page"])
 }
 
 // The tests start this program as their child processes.
+if (args is ["web", .. var settings])
+{
+    await RefusedStartTests.RunApplicationAsync(settings);
+    return;
+}
+
 if (args is not ["start", var ending, var directory])
 {
     Console.Error.WriteLine("Run this project with 'dotnet test'.");

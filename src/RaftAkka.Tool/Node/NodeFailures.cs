@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using RaftAkka.Hosting.Systems;
-using RaftAkka.Log;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 
@@ -11,7 +10,7 @@ internal static class NodeFailures
 {
     /// <summary>Maps the failure of a running node to the exception that ends the verb.</summary>
     public static ToolException Explain(Exception cause) =>
-        new(IsConfiguration(cause) ? ExitCode.Usage : ExitCode.Failed, cause.Message, cause);
+        new(ConfigurationErrors.IsOfDirectory(cause) ? ExitCode.Usage : ExitCode.Failed, cause.Message, cause);
 
     /// <summary>Maps a startup failure of the actor system; null if only a bug can cause it.</summary>
     public static ToolException? ExplainStart(Exception exception, RaftNodeSettings settings)
@@ -21,10 +20,6 @@ internal static class NodeFailures
             ? new ToolException(ExitCode.Usage, CannotListen(settings, refused), exception)
             : AkkaRefusals.Explain(exception);
     }
-
-    private static bool IsConfiguration(Exception cause) => cause
-        is DiskException { Failure: DiskFailure.Locked or DiskFailure.Refused or DiskFailure.NotFound }
-        or UnusableLogException { IsForeign: true };
 
     private static string CannotListen(RaftNodeSettings settings, SocketException refused) =>
         $"Server {settings.Server} cannot listen on {settings.Listen ?? OwnAddress.Of(settings)}: {refused.Message}. "

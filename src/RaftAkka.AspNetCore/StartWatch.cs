@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Hosting.Systems;
+
+namespace RaftAkka.AspNetCore;
+
+/// <summary>Recognizes configuration errors until the host has started.</summary>
+internal sealed class StartWatch : IHostedService
+{
+    private const int ExitStatus = 2;
+
+    private IHostApplicationLifetime? _host;
+
+    public StartWatch Of(IHostApplicationLifetime host)
+    {
+        _host = host;
+        return this;
+    }
+
+    /// <summary>The message of a configuration error; null for another failure, or after the start.</summary>
+    public string? Explain(Exception? failure) =>
+        failure is null || _host is { ApplicationStarted.IsCancellationRequested: true }
+            ? null
+            : ConfigurationErrors.Explain(failure);
+
+    /// <summary>The runtime prints an unhandled exception, and aborts, only after this handler.</summary>
+    public void ExitIfRefused(object sender, UnhandledExceptionEventArgs unhandled)
+    {
+        if (Explain(unhandled.ExceptionObject as Exception) is not { } message) return;
+
+        Console.Error.WriteLine(message);
+        Environment.Exit(ExitStatus);
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
