@@ -17,6 +17,7 @@ public static class RaftPageEndpoints
     /// <summary>
     /// Serves the live page: the problems of all instances, the Raft servers, and the state, events and
     /// pending messages of each aggregate. The page only reads, and does no work while nobody has it open.
+    /// Below its path, <c>health</c> has this instance's health checks with their reasons, as JSON.
     /// </summary>
     /// <remarks>
     /// The page shows your users' data. To give it a login, call <c>RequireAuthorization</c> on the result,
@@ -56,6 +57,7 @@ public static class RaftPageEndpoints
         Map("/events", access.RefuseData, page.SendEventsAsync);
         Map("/overview", access.RefuseData, page.SendOverviewAsync);
         Map("/aggregate/{list}", access.RefuseData, page.SendLookupAsync);
+        Map("/health", access.RefuseData, HealthRoute.SendAsync);
         return group;
 
         void Map(string pattern, Func<HttpContext, Refusal?> refuse, RequestDelegate answer) =>

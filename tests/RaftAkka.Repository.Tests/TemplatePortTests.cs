@@ -1,3 +1,4 @@
+using RaftAkka.Settings;
 using RaftAkka.Tool.Up;
 using Shop;
 
@@ -10,30 +11,15 @@ public sealed class TemplatePortTests
     [Theory]
     [InlineData("", "http://localhost:5000 http://127.0.0.1:5100/")]
     [InlineData("http_ports=80;81", "http://*:80 http://*:81 http://127.0.0.1:5100/")]
-    [InlineData("https_ports=443 PrivateAddress=", "https://*:443 http://127.0.0.1:5100/")]
+    [InlineData("https_ports=443", "https://*:443 http://127.0.0.1:5100/")]
     [InlineData("http_ports=80 urls=http://shop:81", "http://shop:81 http://127.0.0.1:5100/")]
-    [InlineData("http_ports=80 PrivateAddress=0.0.0.0", "http://*:80 http://0.0.0.0:5100/")]
-    [InlineData("http_ports=80 PrivateAddress=::1", "http://*:80 http://[::1]:5100/")]
-    [InlineData("http_ports=80 PrivateAddress=10.0.0.5",
-        "http://*:80 http://127.0.0.1:5100/ http://10.0.0.5:5100/")]
-    public async Task The_private_port_is_on_loopback_unless_a_setting_names_an_address(
-        string settings, string urls)
+    public async Task The_private_port_is_on_loopback(string settings, string urls)
     {
         await using var app = ApplicationWith($"PrivatePort=5100 {settings}");
 
         Assert.Equal(5100, app.ListenOnPrivatePort());
 
         Assert.Equal(urls, string.Join(' ', app.Urls));
-    }
-
-    [Fact]
-    public async Task A_name_as_the_private_address_is_refused()
-    {
-        await using var app = ApplicationWith("PrivatePort=5100 PrivateAddress=shop1.internal");
-
-        var refusal = Assert.Throws<InvalidOperationException>(() => app.ListenOnPrivatePort());
-
-        Assert.Equal("PrivateAddress is 'shop1.internal'. Give it an IP address.", refusal.Message);
     }
 
     // The reasons would be public at that port. A connection to a Unix socket has the local port 0.
@@ -46,7 +32,7 @@ public sealed class TemplatePortTests
     {
         await using var app = ApplicationWith(settings);
 
-        var refusal = Assert.Throws<InvalidOperationException>(() => app.ListenOnPrivatePort());
+        var refusal = Assert.Throws<RaftConfigurationException>(() => app.ListenOnPrivatePort());
 
         Assert.Contains("Give it a port of its own", refusal.Message, StringComparison.Ordinal);
     }

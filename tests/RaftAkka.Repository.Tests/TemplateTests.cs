@@ -80,8 +80,9 @@ public sealed class TemplateTests(PackedFeed feed)
         using (var open = Run(folder, payWithin: "01:00:00", settings))
         {
             var ended = await open.EndedAsync(WaitMax);
-            Assert.NotEqual(0, ended.Status);
-            Assert.Contains("raftakka secret", ended.Out + ended.Error, StringComparison.Ordinal);
+            Assert.Equal(2, ended.Status);
+            Assert.Contains("raftakka secret", ended.Error, StringComparison.Ordinal);
+            Assert.DoesNotContain("   at ", ended.Out + ended.Error, StringComparison.Ordinal);
         }
 
         using var alone = Run(folder, payWithin: "01:00:00", [.. settings, "--RaftCluster:RequireTls=false"]);
@@ -131,13 +132,12 @@ public sealed class TemplateTests(PackedFeed feed)
 
     private static async Task AssertReasonsArePrivateAsync(HttpClient http, int privatePort)
     {
-        var reasons = await http.GetStringAsync($"http://127.0.0.1:{privatePort}/health");
+        var reasons = await http.GetStringAsync($"http://127.0.0.1:{privatePort}/raft/health");
         Assert.Contains("raft-reminders", reasons, StringComparison.Ordinal);
 
-        using var request = new HttpRequestMessage(HttpMethod.Get, "health");
-        request.Headers.Host = $"127.0.0.1:{privatePort}";
-        using var answer = await http.SendAsync(request);
-        Assert.Matches("^(Healthy|Degraded|Unhealthy)$", await answer.Content.ReadAsStringAsync());
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("raft/health")).StatusCode);
+        foreach (var path in (string[])["health", $"http://127.0.0.1:{privatePort}/health"])
+            Assert.Matches("^(Healthy|Degraded)$", await http.GetStringAsync(path));
     }
 
     private static async Task AssertLivePageIsPrivateAsync(HttpClient http, int privatePort)

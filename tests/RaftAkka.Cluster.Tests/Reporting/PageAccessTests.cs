@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -20,12 +21,14 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
     private const string Production = "Production";
     private const string Elsewhere = "192.0.2.7";
 
-    private static readonly string[] Routes = ["", "page/page.js", "events", "overview", "aggregate/state"];
+    private static readonly string[] Routes =
+        ["", "page/page.js", "events", "overview", "aggregate/state", "health"];
 
     private readonly int[] _ports = [.. FreePorts.Find(2)];
     private readonly HttpClient _http =
         new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
     private WebApplication? _application;
+    private HealthStatus _health = HealthStatus.Healthy;
 
     private int Public => _ports[0];
 
@@ -247,6 +250,29 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
         await ExpectAsync(404, Public, "", host);
     }
 
+    [Theory]
+    [InlineData(HealthStatus.Healthy, 200), InlineData(HealthStatus.Degraded, 200)]
+    [InlineData(HealthStatus.Unhealthy, 503)]
+    public async Task Only_the_page_has_the_reasons_of_health_and_a_probe_gets_one_word(
+        HealthStatus health, int status)
+    {
+        _health = health;
+        await StartAsync(
+            app =>
+            {
+                app.MapRaftPage(port: Private);
+                app.MapHealthChecks("/raft/probe");
+            },
+            Production);
+
+        Assert.Equal(
+            $$$"""{"mail":{"status":"{{{health}}}","description":"Ann has no mailbox."}}""",
+            await ExpectAsync(status, Private, "health"));
+        Assert.Equal(
+            $"{health}",
+            await ExpectAsync(status, Public, "probe", ("Test-Remote", Elsewhere), ("Host", "shop.example")));
+    }
+
     [Fact]
     public async Task The_page_only_reads_and_has_only_its_own_files()
     {
@@ -276,6 +302,7 @@ public sealed class PageAccessTests : IAsyncLifetime, IDisposable
         builder.Services.AddRouting().AddCors().AddAuthentication().AddCookie();
         builder.Services.AddAuthorizationBuilder().AddPolicy("operators", who => who.RequireRole("operator"));
         builder.Services.AddOutputCache(cache => cache.AddBasePolicy(it => it.Expire(TimeSpan.FromDays(1))));
+        builder.Services.AddHealthChecks().AddCheck("mail", () => new(_health, "Ann has no mailbox."));
         _application = builder.Build();
 
         // Tests have only loopback, so headers stand for other addresses, and for a login.

@@ -15,6 +15,6 @@ get() { curl --silent --noproxy '*' --max-time 10 --fail-with-body "http://127.0
 dotnet run --no-build --project "$work/Shop/apphost" >"$work/apphost.log" 2>&1 &
 for n in 1 2 3; do
   eventually get "500$n/ready"
-  get "510$n/health" | grep raft-cluster >/dev/null || fail "the private port of instance $n has no reasons"
+  get "510$n/raft/health" | grep raft-cluster >/dev/null || fail "the private port of instance $n has no reasons"
 done
 ok "Aspire starts three instances, which accept its secret"

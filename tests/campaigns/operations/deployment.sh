@@ -193,7 +193,7 @@ check_ports() {
   open=$(ip netns exec "n$1" ss -Hltn | awk '$4 !~ /^127/ { sub(/.*:/, "", $4); print $4 }' | sort -u | xargs)
   policy=$(grep -oP '\{ port: \K\d+' "$manifest" | sort -u | xargs)
   [ "$open" = "$policy" ] || fail "the open ports are $open, and the policy has $policy"
-  ip netns exec "n$1" curl --silent --noproxy '*' 127.0.0.1:5100/health | grep raft-cluster >/dev/null ||
+  ip netns exec "n$1" curl --silent --noproxy '*' 127.0.0.1:5100/raft/health | grep raft-cluster >/dev/null ||
     fail "the private port has no reasons"
 }
 

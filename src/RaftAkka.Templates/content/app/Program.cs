@@ -6,19 +6,21 @@ using OpenTelemetry.Trace;
 using RaftAkka.AspNetCore;
 using RaftAkka.Cluster;
 using RaftAkka.Hosting;
+using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Views;
 using Shop;
 
 var builder = WebApplication.CreateBuilder(args);
+builder.ExitOnConfigurationError();   // With one message and the status 2, and without a stack trace.
 
 // The section RaftCluster has the RaftClusterOptions, such as Servers, Secret and BackupTarget.
 // Without Servers, this instance is a cluster of its own, for development.
 // The election timeouts in appsettings.json outlast the garbage collections of an overloaded instance.
 // CacheBytesMax keeps 2 MiB of the log in memory instead of 32. Raise it for very large events.
 var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"]?.Trim() ?? "", "views");
-var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw new InvalidOperationException(
-    "The setting PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
+var payWithin = builder.Configuration.GetValue<TimeSpan?>("PayWithin") ?? throw Mistake(
+    "PayWithin is missing. Start in the folder with appsettings.json, or set --contentRoot.");
 var akkaPort = builder.Configuration.GetValue<int>("AkkaPort");   // Set it for a firewall; 0 takes any.
 
 // It treats timers as Akka's scheduler does, but sleeps until one is due. Akka's wakes 100 times a second.
@@ -35,8 +37,7 @@ builder.Services.AddAkka("shop", akka => akka
         options.RequireTls ??= true;   // With Servers, it needs a Secret, or certificates for both ports.
 
         // Without a directory, this instance would only be a client of the others.
-        if (options.DataDirectory is "")
-            throw new InvalidOperationException("The setting RaftCluster:DataDirectory is missing.");
+        if (options.DataDirectory is "") throw Mistake("RaftCluster:DataDirectory is missing.");
     }));
 
 // Events are stored under the name, and reminders and messages under the region. So never change either.
@@ -100,11 +101,8 @@ app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "raft-c
 app.MapHealthChecks("/live", new() { Predicate = _ => false });
 
 // For your monitoring: all checks, also those of the aggregates and the view. Their reasons can quote
-// customers' data, so only the private port has them. The public gets one word.
+// customers' data, so only /raft/health on the private port has them. The public gets one word.
 app.MapHealthChecks("/health");
-app.UseHealthChecks("/health", privatePort, new()
-{
-    ResponseWriter = (http, report) => http.Response.WriteAsJsonAsync(report.Entries.ToDictionary(
-        check => check.Key, check => new { Status = $"{check.Value.Status}", check.Value.Description })),
-});
 app.Run();
+
+static RaftConfigurationException Mistake(string text) => new("The configuration", [text]);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Text.RegularExpressions;
 using RaftAkka.Campaigns.Year.Checking;
 using static RaftAkka.Campaigns.Year.Running.Transcript;
@@ -6,7 +7,7 @@ using static RaftAkka.Campaigns.Year.Running.Transcript;
 namespace RaftAkka.Campaigns.Year.Running;
 
 /// <summary>
-/// The monitoring, which asks each instance for <c>/health</c> every 2 s. Once no check of a process is
+/// The monitoring, which asks each instance for its health every 2 s. Once no check of a process is
 /// unhealthy, each problem is a fault, unless the step has said that it causes that problem.
 /// </summary>
 internal sealed partial class HealthWatch : IAsyncDisposable
@@ -109,7 +110,7 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         var began = DateTime.UtcNow;
         try
         {
-            using var response = await _http.GetAsync(new Uri($"http://{machine.HealthAddress}/health"));
+            using var response = await AskAsync(machine);
             var checks = (await response.Content.ReadFromJsonAsync<Dictionary<string, ShownCheck>>())!;
             HealthProblem[] problems =
             [
@@ -122,6 +123,17 @@ internal sealed partial class HealthWatch : IAsyncDisposable
         {
             return new(began, IsReady: false, [new("the process", "silent", e.Message)]);
         }
+    }
+
+    // The first release has the packages of 0.8.0, whose template served the reasons itself.
+    private async Task<HttpResponseMessage> AskAsync(ShopMachine machine)
+    {
+        var origin = $"http://127.0.0.1:{machine.PrivatePort}";
+        var response = await _http.GetAsync(new Uri($"{origin}/raft/health"));
+        if (response.StatusCode != HttpStatusCode.NotFound) return response;
+
+        response.Dispose();
+        return await _http.GetAsync(new Uri($"{origin}/health"));
     }
 
     private sealed record ShownCheck(string Status, string? Description);

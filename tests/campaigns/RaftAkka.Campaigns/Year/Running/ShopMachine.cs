@@ -22,8 +22,8 @@ internal sealed class ShopMachine(int index) : IDisposable
 
     public string HttpAddress => $"{Host}:8080";
 
-    /// <summary>Where it shows the reasons of its health.</summary>
-    public string HealthAddress => $"{Host}:5100";
+    /// <summary>The port of 127.0.0.1 on which it shows the reasons of its health.</summary>
+    public int PrivatePort => 5101 + index;
 
     /// <summary>The folder with its settings and certificates.</summary>
     public string Etc => Path.GetFullPath($"{Name}/etc");

@@ -97,7 +97,7 @@ internal sealed class ShopSite : IAsyncDisposable
             Path.Combine(release, "Shop"), $"--contentRoot={release}", $"--urls=http://{machine.HttpAddress}",
             $"--RaftCluster:ConfigFile={machine.Etc}/node.conf",
             $"--RaftCluster:Address={machine.RaftAddress}", $"--RaftCluster:DataDirectory={machine.Data}",
-            $"--PrivateAddress={machine.Host}", $"--RaftCluster:RequireTls={Secret is not null}",
+            $"--PrivatePort={machine.PrivatePort}", $"--RaftCluster:RequireTls={Secret is not null}",
         ]);
     }
 
