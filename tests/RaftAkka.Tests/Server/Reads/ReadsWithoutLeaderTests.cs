@@ -48,25 +48,9 @@ public sealed class ReadsWithoutLeaderTests : ServerStory
         });
     }
 
-    [Fact]
-    public void A_server_without_entries_answers_stale_reads_once_it_has_listened_for_a_cluster_in_vain()
-    {
-        Follows(term: 0);
-        Cora.Reads(batch: 1, ReadConsistency.Stale);
-        Assert.Equal((1, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
-
-        Wait(1000);
-
-        DropsWithOneWarning("from its initial state", () => Times(2, () =>
-        {
-            Cora.Reads(batch: 2, ReadConsistency.Stale);
-            Assert.Equal(2, Assert.Single(Answers()).Batch);
-        }));
-    }
-
     [Theory, InlineData("joins"), InlineData("has a leader"), InlineData("has heard a member")]
-    [InlineData("must restore"), InlineData("is refused")]
-    public void A_server_without_entries_refuses_stale_reads_if_its_cluster_exists(string proof)
+    [InlineData("must restore"), InlineData("is refused"), InlineData("has found no cluster")]
+    public void A_server_without_entries_refuses_stale_reads(string proof)
     {
         Settings = Settings with { Joins = proof == "joins" };
         if (proof == "must restore") Settings = Settings with { BackupRestore = "2026-03-01T12:00:00Z" };
