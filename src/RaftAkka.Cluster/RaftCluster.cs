@@ -38,7 +38,7 @@ public sealed class RaftCluster : IExtension
     {
         RequireSettings(system);
         if (system.Settings.Setup.Get<SectionCheck>() is { HasValue: true } check)
-            check.Value.LogWarnings(system);
+            check.Value.CheckSources(system, RaftPersistence.JournalPluginId, ClusterPlan.Section);
         var found = system.Settings.Setup.Get<NodeLocation>();
         var files = new ConfigFiles();
         var plan =
@@ -64,7 +64,7 @@ public sealed class RaftCluster : IExtension
 
         var journal = StartJournal(system, journalPlan.Beside(store).Within(node), files);
         if (!Inspection.IsRunning && !plan.IsEmbedded)
-            MissingBackups.Warn(journal.Server, log);
+            MissingBackups.Warn(journalPlan.Server, log);
 
         _store = new GroupNode(system, store.Beside(journalPlan).Within(node), () => new KeyValueMachine());
         _groups = [_store, journal];

@@ -45,9 +45,6 @@ public sealed class RaftConfigFile
     /// <summary>What is suspicious in the files, but may be meant.</summary>
     internal IReadOnlyList<string> Warnings => _layers.Warnings;
 
-    /// <summary>The <see cref="Warnings"/>, and those that concern only a server.</summary>
-    internal IEnumerable<string> ServerWarnings => Warnings.Concat(EmptyTarget.Warnings(_sources));
-
     /// <summary>Loads a file and its included files.</summary>
     /// <param name="path">The path of the file.</param>
     /// <exception cref="RaftConfigurationException">

@@ -50,7 +50,7 @@ public static partial class RaftPersistenceHosting
         return builder.WithRaftPersistence(options =>
         {
             var check = options.Read(section, configuration);
-            builder.WithStart((system, _) => check.LogWarnings(system));
+            builder.WithStart((system, _) => check.CheckSources(system, options.PluginId));
             configure?.Invoke(options);
         });
     }
@@ -73,7 +73,7 @@ public static partial class RaftPersistenceHosting
         return builder.WithRaftPersistence(options =>
         {
             var check = options.Read(section);
-            builder.WithStart((system, _) => check.LogWarnings(system));
+            builder.WithStart((system, _) => check.CheckSources(system, options.PluginId));
             configure?.Invoke(options);
         });
     }

@@ -136,10 +136,13 @@ public sealed class RaftPersistenceOptions
     /// <summary>Adds a health check to the snapshot store. Default: none.</summary>
     public Action<AkkaPersistenceSnapshotBuilder>? SnapshotStore { get; set; }
 
+    /// <summary>The path of the journal's section.</summary>
+    internal string PluginId => $"akka.persistence.journal.{Identifier}";
+
     /// <summary>These options as a source of the journal's settings.</summary>
     internal SettingValues Values => _configured.Below(Table.ValuesOf(this));
 
-    /// <summary>Fills the options from a section, and returns the check that warns at the start.</summary>
+    /// <summary>Fills the options from a section, and returns the check for the start.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     internal SectionCheck Read(IConfigurationSection section, IConfiguration? root = null)
     {

@@ -1,5 +1,5 @@
 using Akka.Event;
-using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Groups;
@@ -9,14 +9,14 @@ namespace RaftAkka.Cluster.Groups;
 /// </summary>
 internal static class MissingBackups
 {
-    /// <summary>Warns if this node hosts a journal without backups. Call it once.</summary>
-    public static void Warn(IRaftServer? journal, ILoggingAdapter log)
+    /// <summary>Warns if this node hosts a journal whose target is neither set nor off.</summary>
+    public static void Warn(ServerPlan? journal, ILoggingAdapter log)
     {
-        if (journal is HostedGroup { Settings.BackupTarget: null })
+        if (journal is not null && !journal.Values.Has(EmptyTarget.Key))
             log.Warning(
                 LogId.BackupsOff,
                 "This cluster takes no backups, so the loss of all volumes would lose its journal. Set "
                 + "{0}.backup.target, or the option BackupTarget, to a folder that all servers share, or to "
-                + "s3://bucket/prefix.", ClusterPlan.Section);
+                + "s3://bucket/prefix. To do without backups, set it to off.", ClusterPlan.Section);
     }
 }

@@ -90,7 +90,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
             settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
         {
             Etcd = etcd.Listen is null ? null : etcd,
-            Warnings = [.. file.ServerWarnings, .. SettingWarnings.Of(config, settings), .. ofDirectory],
+            Warnings = [.. file.Warnings, .. SettingWarnings.Of(config, settings), .. ofDirectory],
         };
     }
 

@@ -1,4 +1,6 @@
+using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Plans;
 
@@ -19,12 +21,12 @@ public sealed class EmptyTargetTests : IDisposable
     [InlineData("set: backup.target= | environment: BackupTarget=weaker")]
     [InlineData("hocon: backup.target = \"\" | file: backup.target = weaker")]
     [InlineData("journal: backup.target = \"\" | hocon: backup.target = weaker")]
-    public void A_server_warns_exactly_if_it_loses_the_weaker_target(string inputs)
+    public void A_server_is_refused_exactly_if_it_loses_the_weaker_target(string inputs)
     {
         var results = Results(inputs);
 
-        Assert.All(results, result => Assert.NotEqual(result.HasBackups, result.Warns));
-        Assert.Contains(results, result => result.Warns);
+        Assert.All(results, result => Assert.NotEqual(result.HasBackups, result.IsRefused));
+        Assert.Contains(results, result => result.IsRefused);
     }
 
     [Theory]
@@ -33,11 +35,36 @@ public sealed class EmptyTargetTests : IDisposable
     [InlineData("environment: BackupTarget= | json: BackupTarget=off")]
     [InlineData("config: BackupTarget=off | file: backup.target = weaker")]
     [InlineData("code: BackupTarget=off | config: BackupTarget= | file: backup.target = weaker")]
+    [InlineData("code: BackupTarget=own | environment: BackupTarget= | json: BackupTarget=weaker")]
     [InlineData("config: BackupTarget=stronger | file: backup.target = \"\"")]
-    public void An_empty_target_that_turns_nothing_off_gets_no_warning(string inputs) =>
-        Assert.All(Results(inputs), result => Assert.False(result.Warns));
+    public void An_empty_target_that_turns_nothing_off_is_accepted(string inputs) =>
+        Assert.All(Results(inputs), result => Assert.False(result.IsRefused));
 
-    private List<(string Way, bool HasBackups, bool Warns)> Results(string inputs)
+    [Fact]
+    public void A_client_takes_no_backups_and_so_accepts_it()
+    {
+        var ways = HostingWays.All.Where(way => way.Name is "journal client" or "cluster client");
+        const string Inputs = "environment: BackupTarget= | json: BackupTarget=weaker";
+
+        Assert.All(ways, way => Assert.Null(way.Plan(new($"{way.Least} | {Inputs}", _folder.Path)).Refusal));
+    }
+
+    [Theory, InlineData("", true), InlineData("off", false)]
+    [Needs(Need.RealTime | Need.Sockets)]
+    public async Task A_server_without_backups_warns_unless_they_are_off(string target, bool warns)
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka.WithRaftCluster(options =>
+        {
+            (options.DataDirectory, options.BackupTarget) = (_folder["data"], target);
+            options.Servers.Add($"127.0.0.1:{FreePorts.Find(1)[0]}");
+        }));
+
+        var log = await node.ReadLogAsync();
+
+        Assert.Equal(warns, log.Contains("takes no backups", StringComparison.Ordinal));
+    }
+
+    private List<(string Way, bool HasBackups, bool IsRefused)> Results(string inputs)
     {
         var ways = HostingWays.All
             .Where(way => way.HasServer && way.Takes(new(inputs, _folder.Path))).ToList();
@@ -45,11 +72,11 @@ public sealed class EmptyTargetTests : IDisposable
         return ways.ConvertAll(way =>
         {
             var plan = way.Plan(new($"{way.Least} | {inputs}", _folder.Path));
-            Assert.Null(plan.Refusal);
+            if (plan.Refusal is not null) Assert.Contains("turns off the", plan.Refusal);
             return (
                 way.Name,
                 plan.All.Exists(fact => fact is { Name: "BackupTarget", Part: not "leases server" }),
-                plan.All.Exists(fact => fact.Value.Contains("turns off the", StringComparison.Ordinal)));
+                plan.Refusal is not null);
         });
     }
 }

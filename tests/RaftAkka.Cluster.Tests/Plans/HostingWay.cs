@@ -16,7 +16,9 @@ internal sealed record HostingWay(
     public bool HasServer => !Name.EndsWith("client", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether a user can write these inputs for this way.</summary>
-    public bool Takes(PlanInputs inputs) => !inputs.Sources.Except(Sources.Split(' ')).Any()
+    public bool Takes(PlanInputs inputs) =>
+        !inputs.Sources.Select(one => one is "variables" ? "environment" : one)
+            .Except(Sources.Split(' ')).Any()
         && inputs.Pairs("code").All(pair => Options!.GetProperty(pair.Name.Split(':')[0]) is not null);
 
     public PlanFacts Plan(PlanInputs inputs)

@@ -115,7 +115,8 @@ internal static class HostingWays
         var root = inputs.Configuration("Raft");
         var application = Build(inputs, Journal, akka => akka.WithRaftPersistence(
             root.GetSection("Raft"), options => inputs.Configure(options)));
-        AddWarnings(new RaftPersistenceOptions().Read(root.GetSection("Raft")), root, facts);
+        var check = new RaftPersistenceOptions().Read(root.GetSection("Raft"));
+        AddWarnings(check.CheckSources(root, application.Config, Journal), facts);
         PlanJournal(application, facts);
     }
 
@@ -133,7 +134,8 @@ internal static class HostingWays
         var root = inputs.Configuration("Raft");
         var application = Build(inputs, ClusterPlan.Section, akka => akka.WithRaftCluster(
             root.GetSection("Raft"), options => inputs.Configure(options)));
-        AddWarnings(application.Setup.Get<SectionCheck>().Value, root, facts);
+        var check = application.Setup.Get<SectionCheck>().Value;
+        AddWarnings(check.CheckSources(root, application.Config, Journal, ClusterPlan.Section), facts);
         PlanCluster(application, facts);
     }
 
@@ -171,9 +173,9 @@ internal static class HostingWays
         facts.Add("server", node.Settings, node.Config, node.Warnings);
     }
 
-    private static void AddWarnings(SectionCheck check, IConfiguration root, PlanFacts facts)
+    private static void AddWarnings(IEnumerable<string> warnings, PlanFacts facts)
     {
-        foreach (var warning in check.Warnings(root)) facts.Add("log", "warning", warning);
+        foreach (var warning in warnings) facts.Add("log", "warning", warning);
     }
 
     private static RaftOptions ServerOptions(PlanInputs inputs) =>

@@ -11,6 +11,7 @@ namespace RaftAkka.Cluster.Tests.Plans;
 /// <item><c>code</c>: properties of the options, as <c>Name=value; Name=value</c>.</item>
 /// <item><c>config</c>: one provider of .NET's configuration, likewise. A later one is stronger.</item>
 /// <item><c>json</c>, <c>environment</c>, <c>arguments</c>: .NET's providers, the weakest first.</item>
+/// <item><c>variables</c>: variables that begin with the section's name, as <c>_Name=value</c>.</item>
 /// <item><c>hocon</c>: the HOCON section of the way of hosting.</item>
 /// <item><c>journal</c>: the journal's own HOCON section.</item>
 /// <item><c>prepended</c> and <c>appended</c>: like <c>hocon</c>, but added after the call.</item>
@@ -55,6 +56,7 @@ internal sealed class PlanInputs(string text, string folder)
         var prefix = $"T{Guid.NewGuid():N}_";
         var variables = Pairs("environment")
             .ToDictionary(pair => $"{prefix}{section}:{pair.Name}".Replace(":", "__"), pair => pair.Value);
+        foreach (var (rest, value) in Pairs("variables")) variables[$"{prefix}{section}{rest}"] = value;
         foreach (var (name, value) in variables) Environment.SetEnvironmentVariable(name, value);
         var root = builder.AddJsonStream(new MemoryStream(json)).AddEnvironmentVariables(prefix)
             .AddCommandLine([.. Pairs("arguments").Select(pair => $"--{section}:{pair.Name}={pair.Value}")])

@@ -28,7 +28,8 @@ public sealed class WholeConfigurationTests
         _akka.WithRaftCluster(root, "App:Raft", options => servers = options.Servers);
 
         Assert.Equal([Strong], servers);
-        Assert.Empty(_akka.Setups.OfType<SectionCheck>().Single().Warnings(ofHost));
+        var check = _akka.Setups.OfType<SectionCheck>().Single();
+        Assert.Empty(check.CheckSources(ofHost, _akka.Configuration.Value));
     }
 
     [Theory, MemberData(nameof(Forms))]

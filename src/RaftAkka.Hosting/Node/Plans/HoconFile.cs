@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
@@ -8,10 +9,17 @@ namespace RaftAkka.Hosting.Plans;
 /// <summary>Loads a HOCON file with its included files, as a source of settings.</summary>
 internal static class HoconFile
 {
+    // For the whole process, like its variables: an application may load a file, and pass on only the result.
+    private static readonly ConcurrentDictionary<string, bool> Substituted = new();
+
+    /// <summary>Whether any file has read a variable. .NET's name for it may lack a prefix.</summary>
+    public static bool HasSubstituted(string variable) =>
+        Substituted.Keys.Any(name => name.EndsWith(variable, StringComparison.OrdinalIgnoreCase));
+
     /// <exception cref="RaftConfigurationException">The file is missing, unreadable or invalid.</exception>
     public static SettingValues Load(string path)
     {
-        var loader = new HoconLoader(Open, Environment.GetEnvironmentVariable);
+        var loader = new HoconLoader(Open, Variable);
         var root = Parse(loader, path);
         var findings = new FileFindings();
         UnusedKeys.Find(root, loader.Substituted, findings);
@@ -38,6 +46,12 @@ internal static class HoconFile
             mistakes.AddRange(MessageText.Lines(e.Mistakes).Select(mistake => $"{path}: {mistake}"));
             return SettingValues.None;
         }
+    }
+
+    private static string? Variable(string name)
+    {
+        Substituted[name] = true;
+        return Environment.GetEnvironmentVariable(name);
     }
 
     private static string HomeOf(string file) => Path.GetDirectoryName(Path.GetFullPath(file))!;

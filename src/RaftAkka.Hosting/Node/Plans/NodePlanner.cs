@@ -51,8 +51,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         }
 
         if (HasOwnSystem) OwnSystemRules.Check(_layers.Config, isLoneClient: false, mistakes);
-        var ofTarget = settings.BackupTarget is null ? EmptyTarget.Warnings(_sources) : [];
-        return new(settings, machine!, _layers.Config, [.. _layers.Warnings, .. ofTarget]);
+        return new(settings, machine!, _layers.Config, _layers.Warnings);
     }
 
     /// <summary>Plans a hosted client.</summary>
@@ -74,6 +73,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         if (serverSystem is not null) usual = usual with { ServerSystem = serverSystem };
 
         var settings = Read(SettingTables.Client, usual, tune);
+        RefuseLostValues(isTuned: tune is not null, lacksBackups: false);
         if (HasOwnSystem) OwnSystemRules.Check(_layers.Config, isLoneClient: server is null, mistakes);
         return new(settings, _layers.Config, _layers.Warnings);
     }
@@ -82,12 +82,15 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
     public RaftNodeSettings ServerSettings(
         string group, Func<RaftNodeSettings, RaftNodeSettings>? tune = null)
     {
-        var home = _layers.HomeOf("backup.target");
-        return Read(SettingTables.Node, UsualServer(group), read =>
+        var home = _layers.HomeOf(EmptyTarget.Key);
+        var server = Read(SettingTables.Node, UsualServer(group), read =>
         {
             var settings = tune is null ? read : tune(read);
             return settings with { BackupTarget = TargetRules.Resolve(settings.BackupTarget, home) };
         });
+        if (server.BackupTarget is null) mistakes.AddRange(EmptyTarget.Mistakes(_sources));
+        RefuseLostValues(isTuned: tune is not null, lacksBackups: server.BackupTarget is null);
+        return server;
     }
 
     /// <summary>The rest of a sentence about an unusable data directory; null if it is usable.</summary>
@@ -114,6 +117,14 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         Members = [],
         DataDirectory = "",
     };
+
+    // The application's function may pass any variable on, and may set a target.
+    private void RefuseLostValues(bool isTuned, bool lacksBackups)
+    {
+        var lost = _sources.SelectMany(source => source.Lost)
+            .Where(value => value.Variable is null ? lacksBackups : !isTuned);
+        mistakes.AddRange(LostValue.Mistakes(lost, _sources));
+    }
 
     private void CheckValues<TSettings>(SettingTable<TSettings> table, TSettings usual)
     {

@@ -35,7 +35,8 @@ internal sealed class OptionTable<TOptions>
         var name = NameIn(property);
         if (key is not null) _values.Add(options => NamedValue.Text(key, name, get(options)));
         if (set is not null)
-            _bindings.Add((options, section) => section.Text(name, text => set(options, text), ifEmpty));
+            _bindings.Add((options, section) =>
+                section.Naming(name, key).Text(name, text => set(options, text), ifEmpty));
         return this;
     }
 
@@ -52,7 +53,8 @@ internal sealed class OptionTable<TOptions>
                 ? NamedValue.Text(key, name, isOn ? "on" : "off")
                 : null);
         if (set is not null)
-            _bindings.Add((options, section) => section.Switch(name, isOn => set(options, isOn)));
+            _bindings.Add((options, section) =>
+                section.Naming(name, key).Switch(name, isOn => set(options, isOn)));
         return this;
     }
 
@@ -70,7 +72,8 @@ internal sealed class OptionTable<TOptions>
         var name = NameIn(property);
         _values.Add(options => NamedValue.Texts(key, name, get(options)));
         if (ifEmpty is not null)
-            _bindings.Add((options, section) => section.Addresses(name, get(options).Add, ifEmpty));
+            _bindings.Add((options, section) =>
+                section.Naming(name, key).Addresses(name, get(options).Add, ifEmpty));
         return this;
     }
 

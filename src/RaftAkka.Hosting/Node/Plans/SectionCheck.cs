@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Settings;
@@ -7,8 +8,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Checks a section that a call in <c>AddAkka</c> has read. The warnings about its sources have to wait for
-/// the start, when the host's services have the whole configuration.
+/// Checks a section that a call in <c>AddAkka</c> has read. The check of its sources has to wait for the
+/// start, when the host's services have the whole configuration, and all HOCON is known.
 /// </summary>
 /// <param name="section">The section.</param>
 /// <param name="found">What it has given.</param>
@@ -31,15 +32,33 @@ internal sealed class SectionCheck(
         return this;
     }
 
-    /// <summary>Logs the warnings about the sources of the host's configuration.</summary>
-    public void LogWarnings(ActorSystem system)
+    /// <summary>Checks the sources of the host's configuration, and logs the warnings.</summary>
+    /// <inheritdoc cref="CheckSources(IConfiguration?, Config, string[])" path="/exception"/>
+    public void CheckSources(ActorSystem system, params string[] paths)
     {
         var root = system.Settings.Setup.Get<DependencyResolverSetup>().HasValue
             ? DependencyResolver.For(system).Resolver.GetService<IConfiguration>()
             : null;
-        SettingWarnings.Log(system, Warnings(root));
+        SettingWarnings.Log(system, CheckSources(root, system.Settings.Config, paths));
     }
 
-    /// <summary>The warnings about the sources of a configuration.</summary>
-    public IReadOnlyList<string> Warnings(IConfiguration? root) => [.. found.Warnings(given ?? root)];
+    /// <summary>Checks the sources of a configuration, and returns the warnings.</summary>
+    /// <param name="root">The whole configuration; null if it is not at hand.</param>
+    /// <param name="application">The HOCON of the actor system, which also has the call's options.</param>
+    /// <param name="paths">The sections of that HOCON that take the same settings.</param>
+    /// <exception cref="RaftConfigurationException">A value is lost; the message names it.</exception>
+    public IReadOnlyList<string> CheckSources(IConfiguration? root, Config application, params string[] paths)
+    {
+        List<SettingValues> sources =
+            [.. paths.Select(path => SettingValues.InSection(application.GetValue(path)))];
+        var files = sources.ConvertAll(one => new SettingLayers(one).Reader([]).Text("config-file"));
+        sources.AddRange(files.Select(file => HoconFile.Load(file, mistakes: [])));
+
+        // The secret may be at the top level. And a client takes no backups, so it cannot lose them.
+        sources.Add(new SettingValues(application).Without(key => !SettingKeys.OfSecret.Contains(key)));
+        var isServer = sources.Exists(source => source.Has("data-directory"));
+        var lost = found.LostIn(given ?? root).Where(value => isServer || value.Variable is not null);
+        SettingRules.Require(Owner, [.. LostValue.Mistakes(lost, sources).Distinct()]);
+        return [.. found.Warnings(given ?? root)];
+    }
 }

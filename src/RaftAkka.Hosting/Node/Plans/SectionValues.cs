@@ -6,6 +6,7 @@ namespace RaftAkka.Hosting.Plans;
 internal sealed class SectionValues
 {
     private readonly List<string> _warnings = [];
+    private readonly List<LostValue> _lost = [];
 
     /// <summary>The values of settings that fill no property.</summary>
     public List<NamedValue?> Values { get; } = [];
@@ -16,17 +17,26 @@ internal sealed class SectionValues
     /// <summary>The keys whose items apply.</summary>
     public List<IConfigurationSection> Lists { get; } = [];
 
-    /// <summary>The key of the backup target, if that is empty; otherwise null.</summary>
-    public IConfigurationSection? EmptyTargetKey { get; set; }
+    /// <summary>The section, with the key in HOCON and the name of each setting that it takes.</summary>
+    public (IConfigurationSection Section, List<(string Key, string Name)> Settings)? Origin { get; set; }
 
     /// <summary>These values below those of the options' properties.</summary>
     public SettingValues Below(IEnumerable<NamedValue?> properties) =>
-        SettingValues.Of(Values.Concat(properties)) with { Warnings = [.. _warnings] };
+        SettingValues.Of(Values.Concat(properties)) with { Warnings = [.. _warnings], Lost = [.. _lost] };
 
     public IEnumerable<string> Warnings(IConfiguration? root) =>
-        Lists.Select(list => ShorterList.Warning(list, root)).OfType<string>()
-            .Concat(EmptyTarget.Warnings(EmptyTargetKey, root));
+        Lists.Select(list => ShorterList.Warning(list, root)).OfType<string>();
 
-    /// <summary>Checks the order of the sources at once, for a reader with the whole configuration.</summary>
-    public void CheckSources(IConfiguration root) => _warnings.AddRange(Warnings(root));
+    /// <summary>The values in the whole configuration that miss the section.</summary>
+    public IEnumerable<LostValue> LostIn(IConfiguration? root) =>
+        Origin is var (section, settings) && ProviderOrder.Of(root, section) is { } order
+            ? MisspeltVariables.Find(section, settings, root!).Concat(EmptyTarget.HiddenIn(section, order))
+            : [];
+
+    /// <summary>Checks the sources at once, for a reader with the whole configuration.</summary>
+    public void CheckSources(IConfiguration root)
+    {
+        _warnings.AddRange(Warnings(root));
+        _lost.AddRange(LostIn(root));
+    }
 }

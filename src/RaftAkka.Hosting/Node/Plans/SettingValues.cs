@@ -32,6 +32,9 @@ internal sealed record SettingValues(Config Config)
     /// <summary>What is suspicious in the source, but may be meant.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The values that were meant for this source, but are not in it.</summary>
+    public IReadOnlyList<LostValue> Lost { get; init; } = [];
+
     /// <summary>The section <c>raft</c>; null if there is none.</summary>
     public HoconValue? Section => HoconTree.Find(Config.Root, SettingKeys.Root);
 

@@ -16,9 +16,8 @@ namespace RaftAkka.Hosting.Plans;
 /// <param name="root">The whole configuration; null if it is not at hand.</param>
 internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 {
-    private static readonly string[] KeysOfTlsAndEtcd =
+    private static readonly string[] KeysOfEtcd =
     [
-        .. TlsSettings.Keys,
         .. ReferenceFiles.Default.GetValue($"{SettingKeys.Root}.{ReferenceFiles.EndpointSection}")
             .GetObject().Items.Keys,
     ];
@@ -59,10 +58,14 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     });
 
     /// <summary>Adds a key whose value goes to a key of HOCON, whose reader checks it.</summary>
-    public SettingsSection Value(string name, string key)
+    public SettingsSection Value(string name, string key) => Naming(name, key)
+        .Add(name, child => found.Values.Add(new(key, child.Path, Hocon(child, WithSeconds))));
+
+    /// <summary>Notes the key of HOCON that a name stands for; null if there is none.</summary>
+    public SettingsSection Naming(string name, string? key)
     {
-        _keys.Add((key, name));
-        return Add(name, child => found.Values.Add(new(key, child.Path, Hocon(child, WithSeconds))));
+        if (key is not null) _keys.Add((key, name));
+        return this;
     }
 
     /// <summary>Adds a section that another reader takes.</summary>
@@ -73,8 +76,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         .OfTls().Rows(SettingTables.Node.Settings);
 
     /// <summary>Adds the settings of etcd's endpoint.</summary>
-    public SettingsSection OfEtcd() =>
-        Section("Etcd", section => TakeOver(section, ReferenceFiles.EndpointSection));
+    public SettingsSection OfEtcd() => TakeOver("Etcd", ReferenceFiles.EndpointSection, KeysOfEtcd);
 
     /// <summary>Adds the settings of a client, and of TLS.</summary>
     public SettingsSection OfClient() => Add(nameof(RaftClientSettings.Seeds), ReadSeeds)
@@ -88,7 +90,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         var rows = SettingTables.Client.Settings
             .Where(row => row.Key.StartsWith("client.", StringComparison.Ordinal));
         var client = new SettingsSection(found, root).Add(nameof(RaftClientSettings.Seeds), ReadSeeds);
-        return OfServer().Section("Client", client.Rows(rows).Read);
+        foreach (var (key, name) in client.Rows(rows)._keys) Naming($"Client:{name}", key);
+        return OfServer().Section("Client", client.Read);
     }
 
     /// <summary>Reads all keys of a section. One that was not added is a mistake.</summary>
@@ -96,12 +99,13 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     {
         foreach (var child in section.GetChildren())
         {
-            if (EmptyTarget.Is(child)) found.EmptyTargetKey = child;
             if (_readers.TryGetValue(child.Key, out var read)) read(child);
             else if ((NameOfHoconKey(child) ?? Spelling.Nearest(child.Key, _readers.Keys)) is { } nearest)
                 Refuse(child, $"is not a setting. Did you mean {section.Path}:{nearest}?");
             else Refuse(child, "is not a setting.");
         }
+
+        found.Origin = (section, _keys);   // Last, to replace that of an inner section.
     }
 
     // The settings reference has healing.replace-empty, which users write as Healing:ReplaceEmpty.
@@ -135,14 +139,18 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private void Refuse(IConfigurationSection section, string mistake) =>
         found.Mistakes.Add($"{section.Path} {mistake}");
 
-    private SettingsSection OfTls() => Section("Tls", section => TakeOver(section, "tls"))
+    private SettingsSection OfTls() => TakeOver("Tls", "tls", TlsSettings.Keys)
         .Value("Secret", SettingKeys.Secret).Value("SecretFile", SettingKeys.SecretFile);
 
     // The reader of that section of HOCON checks the keys.
-    private void TakeOver(IConfigurationSection section, string key)
+    private SettingsSection TakeOver(string name, string key, IEnumerable<string> innerKeys)
     {
-        foreach (var child in section.GetChildren())
-            found.Values.Add(new($"{key}.{KeyOf(child)}", child.Path, Hocon(child)));
+        foreach (var inner in innerKeys)
+            Naming(
+                $"{name}:{CultureInfo.InvariantCulture.TextInfo.ToTitleCase(inner).Replace("-", "")}",
+                $"{key}.{inner}");
+        return Section(name, section => found.Values.AddRange(section.GetChildren()
+            .Select(child => new NamedValue($"{key}.{KeyOf(child)}", child.Path, Hocon(child)))));
     }
 
     private void ReadSeeds(IConfigurationSection seeds) => found.Values.Add(NamedValue.Texts(
@@ -209,7 +217,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 
     // CheckHost and CHECKHOST both become check-host.
     private static string KeyOf(IConfigurationSection section) =>
-        KeysOfTlsAndEtcd.FirstOrDefault(key => Spelling.IsSame(key, section.Key)) ?? WithDashes(section.Key);
+        TlsSettings.Keys.Concat(KeysOfEtcd).FirstOrDefault(key => Spelling.IsSame(key, section.Key))
+        ?? WithDashes(section.Key);
 
     private static string WithDashes(string name) => string.Concat(name.Select((letter, at) =>
         at > 0 && char.IsAsciiLetterUpper(letter) && char.IsAsciiLetterLower(name[at - 1])

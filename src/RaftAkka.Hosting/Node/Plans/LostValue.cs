@@ -1,0 +1,32 @@
+using RaftAkka.Settings;
+
+namespace RaftAkka.Hosting.Plans;
+
+/// <summary>
+/// A value in .NET's configuration that does not reach its setting. That is only a mistake if no source gives
+/// the setting, because an application may read the value itself, and pass it on.
+/// </summary>
+/// <param name="Key">The setting's key in HOCON, without <c>raft</c> before it.</param>
+/// <param name="Mistake">The message. It does not quote the value, which may be a secret.</param>
+internal sealed record LostValue(string Key, string Mistake)
+{
+    // An application may pass a value on to any setting that serves the same purpose.
+    private static readonly string[][] Alternatives =
+    [
+        ["servers", "members", "client.seeds"],
+        ["address", "members"],
+        [.. SettingKeys.OfSecret],
+    ];
+
+    /// <summary>The variable that has the value; null if a stronger source hides the value.</summary>
+    public string? Variable { get; init; }
+
+    /// <summary>The mistakes of the values that no source makes up for. Load all files first.</summary>
+    public static IEnumerable<string> Mistakes(
+        IEnumerable<LostValue> values, IReadOnlyList<SettingValues> sources) =>
+        from value in values
+        where value.Variable is null || !HoconFile.HasSubstituted(value.Variable)
+        let keys = Alternatives.Where(same => same.Contains(value.Key)).SelectMany(same => same)
+        where !keys.Append(value.Key).Any(key => sources.Any(source => source.Has(key)))
+        select value.Mistake;
+}
