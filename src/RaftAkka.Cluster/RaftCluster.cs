@@ -122,6 +122,7 @@ public sealed class RaftCluster : IExtension
     private static void RequireSettings(ActorSystem system)
     {
         var (config, mistakes) = (system.Settings.Config, new List<string>());
+        HoconCycles.Refuse(config);
         if (!config.HasPath($"{RaftLease.ConfigPath}.lease-class"))
             mistakes.Add("The defaults are missing. Make RaftCluster.DefaultConfiguration() the fallback.");
         if (GroupPlan.IsSet(config.GetConfig(RaftPersistence.JournalPluginId)))

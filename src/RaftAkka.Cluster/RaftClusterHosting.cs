@@ -110,6 +110,7 @@ public static class RaftClusterHosting
         this AkkaConfigurationBuilder builder, Action<RaftClusterOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        HoconCycles.Refuse(builder.Configuration.GetOrElse(Config.Empty));
         var options = new RaftClusterOptions();
         if (!Inspection.IsRunning) configure?.Invoke(options);
         builder.AddHocon(options.Values.At(ClusterPlan.Section), HoconAddMode.Prepend);

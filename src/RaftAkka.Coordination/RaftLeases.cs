@@ -7,6 +7,7 @@ using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
+using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Coordination;
@@ -29,6 +30,7 @@ public sealed class RaftLeases : IExtension
 
     private RaftLeases(ExtendedActorSystem system, GivenStore? given)
     {
+        HoconCycles.Refuse(system.Settings.Config);
         var section = (system.Settings.Config.GetConfig(RaftLease.ConfigPath) ?? Config.Empty)
             .WithFallback(system.Settings.Config.WithFallback(LeaseProvider.DefaultConfig()).GetConfig("akka.coordination.lease"));
         var prefix = section.GetString("key-prefix", DefaultPrefix);

@@ -28,6 +28,7 @@ public sealed class RaftPersistence : IExtension
     internal RaftPersistence(ExtendedActorSystem system)
     {
         _system = system;
+        HoconCycles.Refuse(system.Settings.Config);
         system.Settings.InjectTopLevelFallback(DefaultConfiguration());
         if (GroupPlan.IsSet(system.Settings.Config.GetConfig(JournalPluginId))) GetClient();
     }

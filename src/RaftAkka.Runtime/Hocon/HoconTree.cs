@@ -65,36 +65,9 @@ internal static class HoconTree
     /// <summary>The end of a message about a value: its file and line, if it has them.</summary>
     public static string Where(HoconValue? value) => OriginOf(value) is { } origin ? $" ({origin})" : "";
 
-    /// <summary>
-    /// The mistake of a substitution that refers to itself; null if there is none. Akka's own parser accepts
-    /// such a cycle, and its classes then follow it until the stack overflows.
-    /// </summary>
-    public static string? CycleIn(HoconValue root) =>
-        FindCycle(root, new HashSet<object>(ReferenceEqualityComparer.Instance)) is { } name
-            ? $"The substitution ${{{name}}} refers to itself. Replace it with a value."
-            : null;
-
     /// <summary>Describes a value in a message.</summary>
     public static string Describe(HoconValue value) =>
         value.IsObject() ? "a section" : value.IsArray() ? "a list" : $"'{value.GetString()}'";
-
-    private static string? FindCycle(object? element, HashSet<object> path)
-    {
-        if (element is null) return null;
-        if (!path.Add(element)) return "";
-
-        IEnumerable<object?> inside = element switch
-        {
-            HoconValue value => value.Values,
-            HoconObject section => section.Items.Values,
-            HoconArray list => list,
-            HoconSubstitution substitution => [substitution.ResolvedValue],
-            _ => [],
-        };
-        var cycle = inside.Select(inner => FindCycle(inner, path)).FirstOrDefault(name => name is not null);
-        path.Remove(element);
-        return cycle is "" && element is HoconSubstitution { Path: var own } ? own : cycle;
-    }
 
     private static HoconValue Holding(IHoconElement element) => new([element], adoptedFromFallback: false);
 

@@ -82,6 +82,7 @@ internal sealed class OwnClient
     /// <exception cref="RaftConfigurationException">A setting is missing or invalid.</exception>
     public static OwnClient Beside(ActorSystem application, Config config, string name, bool isAlone = false)
     {
+        HoconCycles.Refuse(config);
         LoggedSecrets.Report(application);
         var raft = ConfigSections.Raft(config);
         var settings =

@@ -31,7 +31,7 @@ internal sealed class SettingReader
         var root = config.Root;
         if (root is null) return;
 
-        if (HoconTree.CycleIn(root) is { } mistake)
+        if (HoconCycles.MistakeIn(config) is { } mistake)
         {
             _mistakes.Add(mistake);
             return;

@@ -183,7 +183,7 @@ public sealed class NodeSettingsTests
     {
         var mistakes = Written.MistakesIn(() => Written.Node("heartbeat-interval = ${raft.heartbeat-interval}"));
 
-        Assert.Contains("${raft.heartbeat-interval} refers to itself", mistakes[0], StringComparison.Ordinal);
+        Assert.Contains("raft.heartbeat-interval refers to itself", mistakes[0], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,6 +42,8 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
 
     public void AddTo(AkkaConfigurationBuilder builder)
     {
+        HoconCycles.Refuse(builder.Configuration.GetOrElse(Config.Empty));
+
         // Akka logs its settings before any of these groups starts, so only the builder can prevent that.
         var copies = LoggedSecrets.HiddenCopiesOf(builder.Configuration.GetOrElse(Config.Empty));
         if (!copies.IsEmpty) builder.AddHocon(copies, HoconAddMode.Prepend);

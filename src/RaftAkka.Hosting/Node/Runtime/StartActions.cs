@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting.Runtime;
 
@@ -15,6 +16,7 @@ internal static class StartActions
         this AkkaConfigurationBuilder builder, Action<ActorSystem, IActorRegistry> start) =>
         builder.WithActors((system, registry) =>
         {
+            HoconCycles.Refuse(system.Settings.Config);
             try
             {
                 start(system, registry);

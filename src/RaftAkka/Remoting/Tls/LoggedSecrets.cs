@@ -18,8 +18,7 @@ internal static class LoggedSecrets
     /// <summary>Copies of the settings named <c>secret</c>, which print no secret.</summary>
     public static Config HiddenCopiesOf(Config system)
     {
-        // Akka's parser makes a cycle of each ${?NAME}, and no walk through that would end.
-        if (system.IsEmpty || HoconTree.CycleIn(system.Root) is not null) return Config.Empty;
+        if (system.IsEmpty) return Config.Empty;
 
         var copies = ((string[])[SettingKeys.Root, "akka"])
             .SelectMany(root => HoconTree.Leaves(HoconTree.Find(system.Root, root), root))
