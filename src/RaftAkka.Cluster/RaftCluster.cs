@@ -44,7 +44,6 @@ public sealed class RaftCluster : IExtension
         var plan =
             new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null, files);
         SettingWarnings.Log(system, plan.CheckDirectory());
-        SettingWarnings.Log(system, HiddenDefaults.OfJournal(system.Settings.Config));
         var store = plan.PlanStore();
         var defaults = plan.IsEmbedded ? LoneNode.Prepare(system) : Config.Empty;
         var log = Logging.GetLogger(system, typeof(RaftCluster));
@@ -131,6 +130,7 @@ public sealed class RaftCluster : IExtension
                 + $"{RaftPersistence.JournalPluginId}, or give your other journal another Identifier.");
         if (system.HasExtension<RaftLeases>() || system.Settings.Setup.Get<LeaseClientSetup>().HasValue)
             mistakes.Add("The lease has another store. Remove its Client, or use only WithRaftFormation.");
+        mistakes.AddRange([.. HiddenDefaults.OfJournal(config), .. HiddenDefaults.OfLeases(config)]);
         SettingRules.Require($"The actor system '{system.Name}'", mistakes);
         RaftFormation.CheckedCluster(system);
     }

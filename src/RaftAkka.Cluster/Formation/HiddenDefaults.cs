@@ -5,7 +5,7 @@ using RaftAkka.Persistence;
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// Warns where one of Akka's files precedes our defaults, and so turns the journal or a lease off. A value
+/// Finds where one of Akka's files precedes our defaults, and so turns the journal or a lease off. A value
 /// that the application has set is its choice.
 /// </summary>
 /// <remarks>

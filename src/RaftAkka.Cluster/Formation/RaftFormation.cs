@@ -5,7 +5,6 @@ using Akka.Event;
 using RaftAkka.Cluster.HandOver;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Coordination;
-using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
@@ -36,7 +35,6 @@ public sealed class RaftFormation : IExtension
         _cluster = CheckedCluster(system);
         _log = Logging.GetLogger(system, typeof(RaftFormation));
         RemovalMargins.WarnIfAllWait(_cluster, _log);
-        SettingWarnings.Log(system, HiddenDefaults.OfLeases(system.Settings.Config));
         var leases = RaftLeases.Get(system);
         LeaseConflicts.Watch(_cluster, leases.Store, _log);
         Node = new AkkaNode(_cluster);
@@ -107,9 +105,10 @@ public sealed class RaftFormation : IExtension
                 + "resolver could down the only side that reaches the store. Make it at least as long.",
             _ => null,
         };
-        return mistake is null
-            ? cluster!
-            : throw new RaftConfigurationException($"The actor system '{system.Name}'", [mistake]);
+        SettingRules.Require(
+            $"The actor system '{system.Name}'",
+            mistake is null ? [.. HiddenDefaults.OfLeases(system.Settings.Config)] : [mistake]);
+        return cluster!;
     }
 
     private static Config DefaultsOf(string folder) => ConfigurationFactory.FromResource(

@@ -15,6 +15,7 @@ using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Connections;
@@ -220,10 +221,11 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartHost(GroupPlan plan, ConfigFiles files)
     {
+        SettingRules.Require(
+            $"The actor system '{application.Name}'", [.. UnusedAdapters.Mistakes(Settings, plugin)]);
         if (plan.Server?.Settings.DataDirectory is { } directory)
             SettingWarnings.Log(application, NearbyJournals.Check(
                 GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings, files)));
-        SettingWarnings.Log(application, UnusedAdapters.Warnings(Settings, plugin));
 
         var isTool = application.Settings.Setup.Get<OfflineToolSetup>().HasValue;
         var feed = new ReplicaFeed();

@@ -5,8 +5,8 @@ using RaftAkka.Hocon;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// Finds event adapters that are bound only to another plugin's journal, which no setting selects. An actor
-/// can still select that journal in code, so they are only worth a warning.
+/// Finds event adapters that are bound only to another plugin's journal, which no setting selects. Our
+/// journal would store its events without their tags, and that cannot be mended later.
 /// </summary>
 internal static class UnusedAdapters
 {
@@ -14,8 +14,8 @@ internal static class UnusedAdapters
     private const string AutoStart = $"{Journals}.auto-start-journals";
 
     /// <param name="config">The application's settings.</param>
-    /// <param name="plugin">The path of our journal. Only the default journal gets warnings.</param>
-    public static IEnumerable<string> Warnings(Config config, string plugin)
+    /// <param name="plugin">The path of our journal. Only the default journal is checked.</param>
+    public static IEnumerable<string> Mistakes(Config config, string plugin)
     {
         if (config.GetString($"{Journals}.plugin") != plugin) return [];
 
@@ -31,7 +31,7 @@ internal static class UnusedAdapters
             select $"{path} has event adapters that the default journal {plugin} lacks: "
                 + $"{string.Join(", ", missing)}. They neither tag nor convert its events. Move them to its "
                 + $"section, or add them with the option Journal. If actors still use {path}, list it in "
-                + $"{AutoStart}, which ends this warning.";
+                + $"{AutoStart}.";
     }
 
     private static IEnumerable<string> BoundIn(HoconValue? journal) =>

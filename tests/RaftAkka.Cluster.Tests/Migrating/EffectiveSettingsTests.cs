@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Migrating;
@@ -39,7 +40,7 @@ public sealed class EffectiveSettingsTests
     }
 
     [Fact]
-    public void An_applications_own_values_get_no_warning_even_if_they_equal_Akkas()
+    public void An_applications_own_values_are_accepted_even_if_they_equal_Akkas()
     {
         Config own = """
             akka.persistence.journal.plugin = "akka.persistence.journal.inmem"
@@ -72,22 +73,22 @@ public sealed class EffectiveSettingsTests
     [Fact]
     public void Only_the_bound_adapters_that_our_journal_lacks_are_named()
     {
-        var warnings = AdapterWarnings("""
+        var mistakes = AdapterMistakes("""
             akka.persistence.journal.raft {
               event-adapters.tags = "Shop.Tagger, Shop, Version=1.0.0.0"
               event-adapter-bindings { "Shop.Added, Shop" = tags }
             }
             """);
 
-        Assert.Contains("lacks: Shop.Cents. ", Assert.Single(warnings));
+        Assert.Contains("lacks: Shop.Cents. ", Assert.Single(mistakes));
     }
 
     [Theory]
     [InlineData("akka.persistence.journal.plugin = akka.persistence.journal.sql")]
     [InlineData("akka.persistence.journal.auto-start-journals = [akka.persistence.journal.sql]")]
     [InlineData("akka.cluster.sharding.journal-plugin-id = akka.persistence.journal.sql")]
-    public void The_adapters_of_a_selected_journal_get_no_warning(string selection) =>
-        Assert.Empty(AdapterWarnings(selection));
+    public void The_adapters_of_a_selected_journal_are_accepted(string selection) =>
+        Assert.Empty(AdapterMistakes(selection));
 
     [Theory]
     [InlineData("event-adapter-bindings = null")]
@@ -95,31 +96,30 @@ public sealed class EffectiveSettingsTests
     [InlineData("event-adapter-bindings { a = null, b = [], c = {}, d = [{ e = f }], g = h }")]
     [InlineData("class = {}, event-adapters.b = [], event-adapter-bindings.a = b")]
     public void A_malformed_section_that_Akka_never_reads_fails_no_start(string section) =>
-        Assert.Single(AdapterWarnings($"akka.persistence.journal.other {{ {section} }}"));
+        Assert.Single(AdapterMistakes($"akka.persistence.journal.other {{ {section} }}"));
 
     [Theory]
-    [InlineData(HoconAddMode.Prepend, 5, 0)]
-    [InlineData(HoconAddMode.Append, 0, 1)]
+    [InlineData(HoconAddMode.Prepend, "Akka's default file hides", 5)]
+    [InlineData(HoconAddMode.Append, "lacks: Shop.Tagger, Shop.Cents.", 1)]
     [Needs(Need.RealTime | Need.Sockets)]
-    public async Task The_start_logs_the_warnings(HoconAddMode placeOfAkkasFiles, int hidden, int adapters)
+    public async Task The_start_is_refused(HoconAddMode placeOfAkkasFiles, string mistake, int count)
     {
         using var folder = new TempFolder();
-        await using var node = await HostedNode.StartAsync(akka => akka
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => HostedNode.StartAsync(akka => akka
             .AddHocon(OldAdapters, HoconAddMode.Prepend)
             .WithClustering()
             .WithRaftCluster(folder.Path)
-            .AddHocon(AkkasFiles, placeOfAkkasFiles));
+            .AddHocon(AkkasFiles, placeOfAkkasFiles)));
 
-        var log = await node.ReadLogAsync();
-
-        Assert.Equal(hidden, log.AsSpan().Count("Akka's default file hides"));
-        Assert.Equal(adapters, log.AsSpan().Count("lacks: Shop.Tagger, Shop.Cents."));
+        var cause = Assert.IsType<RaftConfigurationException>(refusal.GetBaseException());
+        Assert.Equal(count, cause.Message.AsSpan().Count(mistake));
     }
 
     private static IEnumerable<string> HiddenIn(Config config) =>
         HiddenDefaults.OfJournal(config).Concat(HiddenDefaults.OfLeases(config));
 
-    private static IEnumerable<string> AdapterWarnings(Config own) => UnusedAdapters.Warnings(
+    private static IEnumerable<string> AdapterMistakes(Config own) => UnusedAdapters.Mistakes(
         own.WithFallback(OldAdapters).WithFallback(RaftCluster.DefaultConfiguration()),
         RaftPersistence.JournalPluginId);
 }
