@@ -1,6 +1,7 @@
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using RaftAkka.Hosting.Plans;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;
@@ -31,6 +32,7 @@ public sealed class RaftPersistenceOptions
             .Text("serializer", o => o.Serializer, (o, x) => o.Serializer = x)
             .Switch("auto-initialize", o => o.AutoInitialize, (o, x) => o.AutoInitialize = x)
             .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x)
+            .Switch(EmbeddedInCluster.Setting, o => o.IsLocal, (o, x) => o.IsLocal = x)
             .Text("backup.target", o => o.BackupTarget, (o, x) => o.BackupTarget = x)
             .Text("backup.restore", o => o.BackupRestore, (o, x) => o.BackupRestore = x);
 
@@ -125,6 +127,12 @@ public sealed class RaftPersistenceOptions
     /// Whether actors use this journal and snapshot store unless they name others. Default true.
     /// </summary>
     public bool IsDefaultPlugin { get; set; } = true;
+
+    /// <summary>
+    /// Whether each member of an Akka cluster is meant to have an embedded journal of its own. Default false:
+    /// an embedded journal fails its calls while the Akka cluster has a second member.
+    /// </summary>
+    public bool? IsLocal { get; set; }
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     /// <remarks>

@@ -13,10 +13,12 @@ using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Coordination;
 using RaftAkka.Persistence;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -26,6 +28,7 @@ namespace RaftAkka.Hosting.Tests;
 public sealed class InspectedJournalTests : IDisposable
 {
     private const string Journal = RaftPersistence.JournalPluginId;
+    private const string Refusal = "GetDocument.Insider has only loaded this application";
 
     private static readonly IMessageExtractor Extractor = HashCodeMessageExtractor.Create(1, _ => "entity");
 
@@ -58,7 +61,7 @@ public sealed class InspectedJournalTests : IDisposable
     [Theory]
     [InlineData("embedded"), InlineData("server"), InlineData("client"), InlineData("restore")]
     [InlineData("cluster")]
-    public async Task A_journal_from_plain_HOCON_stores_events_elsewhere(string kind)
+    public async Task A_journal_from_plain_HOCON_is_empty_and_refuses_events(string kind)
     {
         Config hocon = kind switch
         {
@@ -71,7 +74,7 @@ public sealed class InspectedJournalTests : IDisposable
         var system = StartPlain(Port, hocon.WithFallback(
             kind == "cluster" ? RaftCluster.DefaultConfiguration() : RaftPersistence.DefaultConfiguration()));
 
-        Assert.Equal(1, await system.ActorOf<Counter>().Ask<long>("count", Patience.Limit));
+        await AssertEmptyAndReadOnlyAsync(system.ActorOf<Counter>());
 
         await system.Terminate();
         AssertNothingRealIsTouched();
@@ -111,6 +114,29 @@ public sealed class InspectedJournalTests : IDisposable
             }));
 
     [Fact]
+    public async Task An_aggregate_answers_queries_and_acknowledges_no_command()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        var values = new TypedValueOptions(typeof(Wallet).Assembly)
+        {
+            Includes = type => type.IsNestedPublic && type.DeclaringType == typeof(InspectedJournalTests),
+        };
+        builder.Services.AddPatientAkka("shop", akka => akka
+            .WithTypedValues(values).WithRaftCluster(_folder));
+        builder.Services.AddAggregate<Wallet>("wallet");
+        using var host = builder.Build();
+        await host.StartAsync().WaitAsync(Patience.Limit);
+        var wallets = host.Services.GetRequiredService<IAggregateClient<Wallet>>();
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(
+            () => wallets.ExecuteAsync("ann", new Deposit()).WaitAsync(Patience.Limit));
+
+        Assert.Contains(Refusal, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await wallets.QueryAsync("ann", new GetBalance()));
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task Beside_another_journal_no_shard_is_started()
     {
         using var host = await StartAsync(akka => akka.WithRaftCluster(_folder)
@@ -144,6 +170,12 @@ public sealed class InspectedJournalTests : IDisposable
             }
             """));
 
+    private static async Task AssertEmptyAndReadOnlyAsync(IActorRef counter)
+    {
+        Assert.Equal(0L, await counter.Ask(0, Patience.Limit));
+        Assert.Contains(Refusal, $"{await counter.Ask("count", Patience.Limit)}", StringComparison.Ordinal);
+    }
+
     private static async Task AssertStoppedAsync(IHost host, string path)
     {
         var selection = host.Services.GetRequiredService<ActorSystem>().ActorSelection(path);
@@ -172,8 +204,10 @@ public sealed class InspectedJournalTests : IDisposable
     {
         var (reminders, news) = (RaftReminders.Get(system), Recipient.Actor("news"));
         reminders.Register("news", system.ActorOf(dsl => dsl.ReceiveAny((_, _) => _ran.Enqueue("reminder"))));
-        Assert.True(await reminders.ScheduleUnlessExistsAsync(news, "now", "Hello", TimeSpan.Zero));
-        Assert.Equal(1, await actors.Get<Counter>().Ask<long>("count", Patience.Limit));
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => reminders.ScheduleUnlessExistsAsync(news, "now", "Hello", TimeSpan.Zero));
+        Assert.Contains(Refusal, refusal.Message, StringComparison.Ordinal);
+        await AssertEmptyAndReadOnlyAsync(actors.Get<Counter>());
         Assert.Equal(0, (await RaftProjections.Get(system).WaitForEndAsync("sales", Patience.Limit)).Offset);
     }
 
@@ -187,9 +221,35 @@ public sealed class InspectedJournalTests : IDisposable
 
     private sealed class Counter : ReceivePersistentActor
     {
-        public Counter() => Command<string>(text => Persist(text, _ => Sender.Tell(LastSequenceNr)));
+        public Counter()
+        {
+            Command<string>(text => Persist(text, _ => Sender.Tell(LastSequenceNr)));
+            Command<int>(_ => Sender.Tell(LastSequenceNr));
+        }
 
         public override string PersistenceId => "counter";
+
+        protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+            Sender.Tell(cause.Message);
+    }
+
+    public sealed record Deposit : ICommand;
+
+    public sealed record Deposited;
+
+    public sealed record GetBalance : IQuery<int>;
+
+    public sealed record Balance(int Value);
+
+    private sealed class Wallet : Aggregate<Balance>
+    {
+        public Wallet() : base(new Balance(0))
+        {
+            Handle<Deposit>((_, _) => Store(new Deposited()));
+            HandleQuery<GetBalance, int>((balance, _) => balance.Value);
+        }
+
+        protected override Balance Apply(Balance state, object stored) => new(state.Value + 1);
     }
 
     private sealed class Worker : ReceiveActor

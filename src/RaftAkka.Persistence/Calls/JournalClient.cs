@@ -35,6 +35,15 @@ internal sealed class JournalClient(
 
     public DeleteGuard Deletes { get; } = new();
 
+    /// <summary>Says why this process must not send a request now; null if it may.</summary>
+    public Func<JournalRequest, string?> Refusal { get; init; } = _ => null;
+
+    /// <exception cref="InvalidOperationException">There is a <see cref="Refusal"/>.</exception>
+    public void RefuseUnlessAllowed(JournalRequest request)
+    {
+        if (Refusal(request) is { } reason) throw new InvalidOperationException(reason);
+    }
+
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
     public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token)
@@ -147,6 +156,7 @@ internal sealed class JournalClient(
     /// <summary>Ends when a command may be submitted, which is usually at once.</summary>
     public async Task PrepareAsync(JournalCommand command, ActorHistory? actor, CancellationToken token)
     {
+        RefuseUnlessAllowed(command);
         if (command is DeleteEvents) await Deletes.WaitAsync(token).ConfigureAwait(false);
         if (!_hasStrictRules && NeedsStrictRules(command, actor))
             await TryAdoptRulesAsync(token).ConfigureAwait(false);
@@ -215,6 +225,7 @@ internal sealed class JournalClient(
     private async Task<TAnswer> AskAsync<TAnswer>(
         JournalQuery<TAnswer> query, Func<byte[], Task<ReadOnlyMemory<byte>>> send, CancellationToken token)
     {
+        RefuseUnlessAllowed(query);
         try
         {
             return AnswerCodec.Decode(query, await send(query.Encode()).ConfigureAwait(false));

@@ -20,7 +20,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     private static readonly HashSet<string> PluginKeys =
     [
         "config-file", "client-host", "event-adapters", "event-adapter-bindings", "auto-initialize",
-        "max-concurrent-recoveries", ReadBackCheck.Setting,
+        "max-concurrent-recoveries", ReadBackCheck.Setting, EmbeddedInCluster.Setting,
         .. Akka.Persistence.Persistence.DefaultConfig().GetValue("akka.persistence.journal-plugin-fallback")
             .GetObject().Items.Keys,
     ];

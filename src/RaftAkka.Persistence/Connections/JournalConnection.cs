@@ -135,7 +135,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     {
         try
         {
-            var host = Start().Host;
+            var (host, client, _) = Start();
+            client.RefuseUnlessAllowed(new ProbeWrite());
             var finding = await ProbeAsync(host.Client, token).ConfigureAwait(false);
             if (host.Failure is { } cause)
                 return new(
@@ -202,13 +203,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             {
                 CureOfRaft = $"Set secret or tls in the section {plugin}.",
             }.Watch();
-        var started = StartHost(plan.Within(node), files);
-        if (plan.IsEmbedded && application.Settings.HasCluster)
-            SettingWarnings.Log(application, [
-                $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
-                + "the only node, set id and members, or client.seeds.",
-            ]);
-        return started;
+        return StartHost(
+            plan.Within(node), files, plan.IsEmbedded ? EmbeddedInCluster.Of(application, plugin) : null);
     }
 
     // Its writes wait for no membership, and its deletes for no view.
@@ -216,10 +212,12 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     {
         var plan = TemporaryJournal.Plan(application, plugin);
         var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
-        return new Started(host, new JournalClient(host.Client, () => host.Failure), plan.ReadsBack);
+        var client =
+            new JournalClient(host.Client, () => host.Failure) { Refusal = TemporaryJournal.RefusalOf };
+        return new Started(host, client, plan.ReadsBack);
     }
 
-    private Started StartHost(GroupPlan plan, ConfigFiles files)
+    private Started StartHost(GroupPlan plan, ConfigFiles files, EmbeddedInCluster? guard = null)
     {
         SettingRules.Require(
             $"The actor system '{application.Name}'", [.. UnusedAdapters.Mistakes(Settings, plugin)]);
@@ -235,7 +233,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);
-        var client = new JournalClient(gated, failure, permit: gate);
+        var client = new JournalClient(gated, failure, permit: gate) { Refusal = _ => guard?.Refusal };
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
         return new Started(host, client, plan.ReadsBack)

@@ -1,13 +1,18 @@
+using System.Text;
 using Akka.Actor;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
 /// The empty journal of an application during an <see cref="Inspection"/>. Its plan takes nothing from the
-/// application's section, so it knows no real directory, server or backup target.
+/// application's section, so it knows no real directory, server or backup target. It answers reads, and
+/// refuses the application's writes.
 /// </summary>
 internal static class TemporaryJournal
 {
@@ -36,6 +41,20 @@ internal static class TemporaryJournal
             RunsInInspection = isIsolated,
         };
     }
+
+    /// <summary>Why a request is refused; null if it loses nothing.</summary>
+    public static string? RefusalOf(JournalRequest request) =>
+        request is ActorCommand or ChangeReminders or EraseId && !IsOfSharding(request)
+            ? $"The tool {Inspection.EntryName} has only loaded this application, so the journal is "
+                + "temporary, and refuses a write that it would lose. Skip your writes and the consumers of "
+                + $"queues if Assembly.GetEntryAssembly()?.GetName().Name is \"{Inspection.EntryName}\"."
+            : null;
+
+    // An entity only answers a query after its coordinator and its shard have stored where it runs.
+    private static bool IsOfSharding(JournalRequest request) =>
+        Encoding.UTF8.GetString(request.Scope.Span) is var id
+        && (id.StartsWith("/sharding/", StringComparison.Ordinal)
+            || id.EndsWith("Coordinator/singleton/coordinator", StringComparison.Ordinal));
 
     private static void Delete(string directory)
     {

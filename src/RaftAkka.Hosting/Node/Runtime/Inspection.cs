@@ -8,7 +8,7 @@ namespace RaftAkka.Hosting.Runtime;
 /// Some tools run an application's <c>Main</c> only to look at its services, and even start its host: the
 /// generators of OpenAPI documents during a build, and <c>dotnet ef</c>. A node must then neither open its
 /// data nor reach its cluster. So no server or view starts, and clients exist but never connect. Only a
-/// journal works, in a temporary directory, and only in an actor system that is isolated.
+/// journal answers, in a temporary directory, and only in an actor system that is isolated.
 /// </summary>
 internal static class Inspection
 {
@@ -18,7 +18,9 @@ internal static class Inspection
 
     private static readonly ConditionalWeakTable<ActorSystem, object?> Isolated = [];
 
-    public static bool IsRunning => Tools.Contains(Assembly.GetEntryAssembly()?.GetName().Name);
+    public static string? EntryName => Assembly.GetEntryAssembly()?.GetName().Name;
+
+    public static bool IsRunning => Tools.Contains(EntryName);
 
     /// <summary>Whether a tool is running, and the actor system has no way to or from another one.</summary>
     public static bool IsIsolated(ActorSystem system) => IsRunning
