@@ -68,6 +68,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
             {
                 Silent = start.Backups?.Silent,
                 Folder = parts.BackupFolder,
+                IsDeployed = parts.IsDeployed,
             }
             : null;
         var ofServer = new ServerParts(

@@ -12,7 +12,7 @@ namespace RaftAkka.Hosting.Tests;
 public sealed class BackupOptionTests : HostedApplication
 {
     [Fact]
-    public async Task A_server_is_degraded_until_its_target_works_and_then_tells_what_is_restorable()
+    public async Task A_server_is_degraded_until_its_target_works_and_is_on_an_allowed_disk()
     {
         // Empty servers found nothing while they cannot see whether the target has backups.
         using (var first = Host(all => all.AddRaft(Server).AddTypedClient<IKeyValueClient, KeyValueClient>()))
@@ -41,6 +41,12 @@ public sealed class BackupOptionTests : HostedApplication
         await Within.Eventually(
             "the write is restorable", () => host.Services.GetRequiredService<RaftClient>().StatusAsync(),
             status => status.Servers[0].Status?.LastRestorable > written);
+
+        // The folder is on the data's disk.
+        await Within.Eventually(
+            "the disk is named", () => ReadinessAsync(host, HealthStatus.Degraded),
+            entry => entry.Description!.Contains("same file system", StringComparison.Ordinal));
+        File.WriteAllText(Path.Combine(PathOf("backups"), ".allow-same-disk"), "");
         await ReadinessAsync(host, HealthStatus.Healthy);
         await host.StopAsync();
     }

@@ -39,7 +39,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role, Backup
                 ? journal.LastOffset
                 : null,
             DataDirectory = server.Settings.DataDirectory,
-            BackupAge = (long?)backups?.Age.TotalSeconds,
+            BackupAge = (long?)backups?.SafeAge.TotalSeconds,
             FullBackupAge = (long?)backups?.FullBackupAge.TotalSeconds,
             FailuresTolerated = current.Tolerance?.LastFailures,
             Rejoins = current.Name == ServerRole.Recovering ? null : Generations.Split(server.Id).Generation - 1,

@@ -29,6 +29,9 @@ internal sealed record ArchivingContext(
     /// <inheritdoc cref="BackupFolderNote"/>
     public BackupFolderNote? Folder { get; init; }
 
+    /// <summary>Whether a folder on the data's file system counts as failing.</summary>
+    public bool NeedsOtherDisk { get; init; }
+
     /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
     public TimeSpan PieceInterval => Settings.BackupLossMax / 2;
 

@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Backups;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
@@ -28,6 +29,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
 
     /// <inheritdoc cref="BackupFolderNote"/>
     public BackupFolderNote? Folder { get; init; }
+
+    /// <inheritdoc cref="ServerStart.IsDeployed"/>
+    public bool IsDeployed { get; init; }
 
     /// <summary>The actor that needs the server's views.</summary>
     public IActorRef Shipper { get; private set; } = ActorRefs.Nobody;
@@ -78,7 +82,13 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
         var stopping = _stopping;
         start(Props.Create(() => new StopSignal(stopping)), "backup-stop");
         var watch = start(Props.Create(() => new BackupWatch(shared)), "backup-watch");
-        var context = shared with { Watch = watch, Silent = Silent, Folder = Folder };
+        var context = shared with
+        {
+            Watch = watch,
+            Silent = Silent,
+            Folder = Folder,
+            NeedsOtherDisk = IsDeployed && !IsTrial(),
+        };
         Stop = start(Props.Create(() => new BackupStop(context, this)), "backup-finish");
         _loan = new SnapshotLoan(WaitMax, _stopping.Token);
         var full = start(FullBackups.Props(context, store, _loan), "backup-full");
@@ -91,6 +101,15 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
     {
         target.Dispose();
         _stopping.Dispose();
+    }
+
+    // Several servers on loopback only try a cluster out. A single one may be in production.
+    private bool IsTrial()
+    {
+        List<string> addresses = settings.Servers.Count > 0
+            ? [.. new ServerList(settings.Servers).Listed]
+            : [.. settings.Members.Select(member => member.Address)];
+        return addresses.Count > 1 && addresses.TrueForAll(Addresses.IsLoopback);
     }
 
     /// <summary>

@@ -15,6 +15,7 @@ internal enum BackupJob
     Log,
     FullBackup,
     Retention,
+    Disk,
 }
 
 /// <summary>
@@ -83,6 +84,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         }
     }
 
+    /// <summary>The <see cref="Age"/> for alerts. Backups beside the data count as none.</summary>
+    public TimeSpan SafeAge => _failures.ContainsKey(BackupJob.Disk) && Uptime > Age ? Uptime : Age;
+
     /// <summary>The age of the last verified full backup, or else the server's uptime.</summary>
     public TimeSpan FullBackupAge =>
         Reach is { Full.Time: var time } ? TimeSpan.FromTicks(Math.Max(0, (clock.Now - time).Ticks)) : Uptime;
@@ -97,6 +101,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         BackupJob.Listing => "listing the backups",
         BackupJob.Log => "the backup of the log",
         BackupJob.FullBackup => "the full backup",
+        BackupJob.Disk => "the check of the disk",
         _ => "deleting old backups",
     };
 

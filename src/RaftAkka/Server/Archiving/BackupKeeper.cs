@@ -1,9 +1,9 @@
 using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.Dispatch;
-using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Snapshots;
+using RaftAkka.Targets;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Archiving;
@@ -85,6 +85,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             if (IsListingDue() || !_large.TryFollowNote()) List(state);
             context.Succeed(BackupJob.Listing);
         });
+        if (isListed && IsFolder && context.NeedsOtherDisk) CheckDisk();
 
         var (settings, health) = (context.Settings, context.Health);
         var isWell = isListed && !_attempts.HasFailed && health.IsLatestRestorable
@@ -198,24 +199,16 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             : FullBackupStage.Waiting;
         orders.Move(FullBackupStage.Running, stage, ended.Verified?.Path ?? ended.Failure ?? "");
         if (_shipping is null) orders.DropWaiting();
-        if (!hasFailed && _shipping is not null) context.Attempt(BackupJob.Listing, WarnOfOwnDisk);
         _attempts.OnEnded(hasFailed, Scheduler.MonotonicClock);
         ListNow();
     }
 
-    // No problem in the status, because such backups still undo a wrong command.
-    private void WarnOfOwnDisk()
+    // The backups go on, because they still undo a wrong command.
+    private void CheckDisk()
     {
-        if (!IsFolder) return;
-
-        using var folder = DirectoryHandle.Open(context.Target.Location);
-        using var data = DirectoryHandle.Open(context.Settings.DataDirectory);
-        if (folder.Status is { } status && status.Device == data.Status?.Device)
-            context.Log.Warning(
-                LogId.SettingDoubtful,
-                "raft {0}: the backups in {1} are on the same file system as the data. They take its space, "
-                + "and are lost with it. Check that the target's volume is mounted.",
-                context.Settings.Server, context.Target.Location);
+        var (folder, data) = (context.Target.Location, context.Settings.DataDirectory);
+        if (context.Attempt(BackupJob.Disk, () => FolderDisk.RequireApart(folder, data)))
+            context.Succeed(BackupJob.Disk);
     }
 
     private void ListNow()
