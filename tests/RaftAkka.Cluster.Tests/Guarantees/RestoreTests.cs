@@ -18,8 +18,6 @@ namespace RaftAkka.Cluster.Tests.Guarantees;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class RestoreTests : IDisposable
 {
-    private const string Warning = "takes no backups";
-
     private readonly TempFolder _folder = new();
     private long _revision;   // Of the leases' store, at the end of the last run.
 
@@ -103,20 +101,6 @@ public sealed class RestoreTests : IDisposable
 
         Assert.Equal(2, count);
         Assert.True(_revision > before + 1000, $"{_revision} follows {before}");
-    }
-
-    [Theory, InlineData("Production", false, 1), InlineData("Production", true, 0)]
-    [InlineData("Development", false, 0)]
-    public async Task A_node_without_backups_warns_once_except_alone_in_development(
-        string environment, bool hasBackups, int warnings)
-    {
-        await using var node = await HostedNode.StartAsync(
-            akka => akka.WithRaftCluster(options =>
-                (options.DataDirectory, options.BackupTarget) =
-                    (_folder["data"], hasBackups ? Target : null)),
-            environment);
-
-        Assert.Equal(warnings, (await node.ReadLogAsync()).Split(Warning).Length - 1);
     }
 
     private Task<int> AddAndBackUpAsync(Action<RaftClusterOptions> configure) =>

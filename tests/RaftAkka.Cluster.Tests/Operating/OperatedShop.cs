@@ -24,6 +24,8 @@ internal sealed class OperatedShop : IDisposable
     /// <summary>The settings of a copy that starts.</summary>
     public string Hocon { get; set; } = "akka {}";
 
+    public string Environment { get; init; } = "Development";
+
     /// <summary>The tool, with only the address of the first copy.</summary>
     public JournalTool Tool => new("--seed", Addresses[0], "--timeout", PatientApplication.ToolTimeout);
 
@@ -40,8 +42,10 @@ internal sealed class OperatedShop : IDisposable
     {
         var servers = string.Join(',', Addresses.Take(Servers));
         var hocon = Servers > 1 ? $"{PatientApplication.Elections}\n{Hocon}" : Hocon;
-        var node = await HostedNode.StartAsync(akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
-            .WithRaftCluster(DirectoryOf(number), servers, Addresses[number]));
+        var node = await HostedNode.StartAsync(
+            akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
+                .WithRaftCluster(DirectoryOf(number), servers, Addresses[number]),
+            Environment);
         lock (_running) _running[number] = node;
     }));
 
