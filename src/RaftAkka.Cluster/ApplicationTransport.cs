@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Cluster;
@@ -47,6 +48,21 @@ internal static class ApplicationTransport
             ]);
 
         builder.AddHocon(Choice, HoconAddMode.Prepend).AddHocon(Defaults, HoconAddMode.Append);
+    }
+
+    /// <summary>
+    /// An instance without servers has no peers. Its port would only serve the other users of its machine, so
+    /// it stays closed unless the application chooses one. Akka's transport cannot do that.
+    /// </summary>
+    public static void CloseUnlessChosen(AkkaConfigurationBuilder builder, bool? option)
+    {
+        var present = builder.Configuration.Value;
+        var hasPort = present.GetInt($"{TcpSettings.Section}.port") > 0;
+        if (option == false || hasPort || present.GetBoolean(SslKey)) return;
+
+        builder.AddHocon(
+            $"{TcpSettings.OwnTransport}\n{TcpSettings.Section}.{TcpSettings.OnlyChosenPort} = on",
+            HoconAddMode.Append);
     }
 
     private static void AddSecret(AkkaConfigurationBuilder builder, ClusterSection section, bool? option)

@@ -55,7 +55,8 @@ public sealed class RaftCluster : IExtension
         var runtime = NodeRuntime.Of(system);
         runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
         var journalPlan = plan.PlanJournal(defaults);
-        if (!Inspection.IsRunning) ClusterPorts.Check(system, plan, journalPlan, store);
+        if (!Inspection.IsRunning)
+            (journalPlan, store) = ClusterPorts.Check(system, plan, journalPlan, store);
         system.Settings.InjectTopLevelFallback(plan.JournalSection.WithFallback(defaults));
         system.Settings.InjectTopLevelFallback(RaftPersistence.DefaultConfiguration());
         var node = NodePlan.OfJournal(

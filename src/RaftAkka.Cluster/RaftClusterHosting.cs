@@ -125,6 +125,7 @@ public static class RaftClusterHosting
         if (location.HasOnlyIPv6())
             builder.AddHocon("akka.remote.dot-netty.tcp.dns-use-ipv6 = true", HoconAddMode.Append);
         ApplicationTransport.AddTo(builder, section, options.UseRaftTransport);
+        if (location.IsEmbedded) ApplicationTransport.CloseUnlessChosen(builder, options.UseRaftTransport);
         DeclareServers(builder, location);
         var (bound, reached) = location.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";

@@ -104,9 +104,8 @@ public sealed class RaftClusterOptions
     public string? SecretFile { get; set; }
 
     /// <summary>
-    /// If true, a node with <see cref="Servers"/> does not start if Raft's port or Akka.Remote's lacks TLS.
-    /// It only warns of an Akka transport that RaftAkka does not know, and of a node without servers.
-    /// If false, it does not warn that neither has. Default: it starts, and warns.
+    /// Whether the start fails if Raft's port or Akka.Remote's has no TLS and is not on loopback. If false,
+    /// everyone who can connect may read and change all data. Default true.
     /// </summary>
     public bool? RequireTls { get; set; }
 

@@ -122,13 +122,6 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         if (options.WarmsUp) backend.WarmedUp = warmUp.RunAsync(backend);
         await backend.WarmedUp.WaitAsync(WarmUpWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
-        if ((tls is null || !options.ClientCertificates)
-            && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))
-            log.Warning(
-                LogId.SettingDoubtful,
-                "raft {0}: the etcd endpoint at {1} {2}, so everyone who can connect may read and change all "
-                + "data, unless etcd's authentication is on. Let only trusted machines reach the port.",
-                server.Server, options.Listen, tls is null ? "has no TLS" : "asks for no certificates");
         return endpoint;
     }
 

@@ -2,8 +2,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Hocon;
 using RaftAkka.Hosting.Plans;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
@@ -16,15 +16,12 @@ namespace RaftAkka.Hosting;
 /// </summary>
 /// <param name="services">The application's services.</param>
 /// <param name="application">The application's HOCON.</param>
-/// <param name="warn">Gets the warnings.</param>
-internal sealed class CompanionOptions(IServiceProvider services, Config application, Action<string> warn)
+internal sealed class CompanionOptions(IServiceProvider services, Config application)
 {
     private readonly Config _hocon = ConfigSections.Raft(application);
 
     public CompanionOptions(ActorSystem system)
-        : this(
-            ApplicationSystem.ServicesOf(system), system.Settings.Config,
-            warning => SettingWarnings.Log(system, [warning]))
+        : this(ApplicationSystem.ServicesOf(system), system.Settings.Config)
     {
     }
 
@@ -35,11 +32,12 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ServerPlan Server(RaftOptions code)
     {
-        return Plan(nameof(RaftOptions), SectionOf(code.Group), code.ConfigFile, Read, plan => plan.Config);
-
-        ServerPlan? Read(IConfigurationSection? section, List<string> mistakes) => OptionPlans.Server(
+        var (section, mistakes) = (SectionOf(code.Group), new List<string>());
+        var plan = OptionPlans.Server(
             [code, section is null ? new() : new RaftOptions().Read(section, Configuration)],
             "raft", mistakes, _hocon, Files);
+        SettingRules.Require(nameof(RaftOptions), mistakes);
+        return plan! with { Section = section?.Path };
     }
 
     /// <param name="code">The options from code.</param>
@@ -47,75 +45,21 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ClientPlan Client(RaftClientOptions code, Func<string, ServerPlan?> findServer)
     {
-        var ofGroup = SectionOf(code.Group);
-        var chosen = Plan(
-            nameof(RaftClientOptions), ofGroup?.GetSection(ConfiguredOptions.Client), code.ConfigFile, Read,
-            plan => plan.Config);
-        if (ofGroup is not null && !TlsSettings.IsOn(chosen.Config)
-            && LostTls(ofGroup, chosen.Config) is { } key)
-            warn($"The client runs without TLS. {ofGroup.Path}:{key} is for a server; use Client:{key}.");
-        return chosen;
+        var (ofGroup, mistakes) = (SectionOf(code.Group), new List<string>());
+        var section = ofGroup?.GetSection(ConfiguredOptions.Client);
+        RaftClientOptions[] options =
+            [code, section is null ? new() : new RaftClientOptions().Read(section, Configuration)];
 
-        ClientPlan? Read(IConfigurationSection? section, List<string> mistakes)
-        {
-            RaftClientOptions[] options =
-                [code, section is null ? new() : new RaftClientOptions().Read(section, Configuration)];
-
-            // The client follows its server into a group that only the configuration names.
-            var usual = ofGroup?["Group"] is { } name && findServer(name) is not null ? name : "raft";
-            var group = OptionPlans.GroupOf(options, _hocon, usual, Files);
-            return OptionPlans.Client(options, group, findServer(group), mistakes, _hocon, Files);
-        }
-    }
-
-    // A mistake in the section stops the start, with one exception that the manual promises: an application
-    // that is complete without the section may keep a secret of its own there.
-    private TPlan Plan<TPlan>(
-        string owner, IConfigurationSection? section, string? fileInCode,
-        Func<IConfigurationSection?, List<string>, TPlan?> read, Func<TPlan, Config> configOf)
-        where TPlan : class
-    {
-        var mistakes = new List<string>();
-        if (read(section, mistakes) is { } plan) return plan;
-
-        var refusal = new RaftConfigurationException(owner, mistakes);
-        var secret = section?.GetChildren().FirstOrDefault(IsSecret);
-        if (section is null || secret is null || read(null, []) is not { } without) throw refusal;
-
-        // The section's file may turn TLS on, too.
-        var config = configOf(without);
-        if (LostTls(section, config) is not null || (section["ConfigFile"] is not null && fileInCode is null))
-            throw refusal;
-
-        if (!TlsSettings.IsOn(config))
-            warn($"TLS is off: {secret.Path} is set, but gives no secret from 'raftakka secret'. If it is "
-                + "meant for Raft, correct it, and restart.");
-        warn($"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
-            + $"have all required settings, and the section does not fit: {string.Join(' ', mistakes)}");
-        return without;
-    }
-
-    // The section's key with a secret or settings of TLS that a start with only this HOCON would lack.
-    private static string? LostTls(IConfigurationSection section, Config hocon) =>
-        section.AsEnumerable().Any(one => SecretMask.IsIn(one.Value ?? "")) ? "Secret"
-        : HoldsSecret(section["SecretFile"]) ? "SecretFile"
-        : LosesTls(section, hocon) ? "Tls"
-        : null;
-
-    private static bool IsSecret(IConfigurationSection key) =>
-        ((string[])["Secret", "SecretFile"]).Contains(key.Key, StringComparer.OrdinalIgnoreCase)
-        && key.Exists() && SecretSettings.IsSet(HoconTree.FromText(key.Value));
-
-    private static bool HoldsSecret(string? file) => file is not null
-        && SecretSettings.LooksOurs(SettingValues.OfTexts((SettingKeys.SecretFile, file)).Section);
-
-    private static bool LosesTls(IConfigurationSection section, Config hocon)
-    {
-        var tls = section.GetSection("Tls");
-        if (!tls.Exists() || (Units.TryBoolean(tls["Enabled"] ?? "", out var isOn) && !isOn)) return false;
-
-        return !TlsSettings.IsOn(hocon) || tls.GetChildren().Any(child =>
-            TlsSettings.Keys.Any(key => key != "enabled" && Spelling.IsSame(key, child.Key)));
+        // The client follows its server into a group that only the configuration names.
+        var usual = ofGroup?["Group"] is { } name && findServer(name) is not null ? name : "raft";
+        var group = OptionPlans.GroupOf(options, _hocon, usual, Files);
+        var server = findServer(group);
+        var plan = OptionPlans.Client(options, group, server, mistakes, _hocon, Files);
+        if (plan is not null && server is null && ofGroup is not null && !TlsSettings.IsOn(plan.Config)
+            && UnreadSecrets.MissingFrom(plan.Config, ofGroup) is { } key)
+            mistakes.Add($"{key} is for a server, so the client has no TLS. Move it to {section!.Path}.");
+        SettingRules.Require(nameof(RaftClientOptions), mistakes);
+        return plan!;
     }
 
     // Null if the section belongs to a call of AddRaft or AddRaftClient.

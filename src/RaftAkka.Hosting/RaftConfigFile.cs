@@ -20,8 +20,8 @@ namespace RaftAkka.Hosting;
 /// TLS section outside <c>raft</c>.</item>
 /// <item>A new path with quotes, control characters, a leading <c>~</c> or an unexpanded variable.</item>
 /// </list>
-/// An unused top-level key, certificates without <c>raft.tls.enabled</c>, and server ids that differ only in
-/// case cause a warning. Files are UTF-8, or UTF-16 with a byte order mark. With its includes, a file may
+/// An unused top-level key, and server ids that differ only in
+/// case, cause a warning. Files are UTF-8, or UTF-16 with a byte order mark. With its includes, a file may
 /// have 256 files, 1,048,576 characters and 50,000 values, in 64 levels and with keys of 1,024
 /// characters. Substitutions may form chains of 1,000, and copy 4,000,000 characters and elements.
 /// </remarks>
@@ -99,5 +99,12 @@ public sealed class RaftConfigFile
     /// <exception cref="RaftConfigurationException">
     /// The settings have mistakes; the message lists them.
     /// </exception>
-    public RaftClientSettings ClientSettings() => RaftConfiguration.ClientSettings(Config, Path);
+    public RaftClientSettings ClientSettings()
+    {
+        RequireSecrets();
+        return RaftConfiguration.ClientSettings(Config, Path);
+    }
+
+    /// <exception cref="RaftConfigurationException">The variable of a secret is missing.</exception>
+    internal void RequireSecrets() => SettingRules.Require(Path, [.. _layers.LostSecrets]);
 }

@@ -38,10 +38,7 @@ public static class RaftHosting
         var options = new RaftOptions();
         configure(options);
         var call = new DeclaredGroups((services, hocon, files) =>
-        {
-            var quiet = new CompanionOptions(services, hocon, warn: _ => { }) { Files = files };
-            return [quiet.Server(options).Settings];
-        });
+            [new CompanionOptions(services, hocon) { Files = files }.Server(options).Settings]);
         call.AddTo(builder);
         return builder.WithStart((system, _) =>
         {

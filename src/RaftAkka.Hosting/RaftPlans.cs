@@ -19,7 +19,10 @@ internal sealed class RaftPlans(
     /// <summary>How a server would start now. An earlier service may still write its file.</summary>
     /// <inheritdoc cref="Server" path="/exception"/>
     public ServerPlan Foresee(string name, ConfigFiles files) => _fixed.GetValueOrDefault(name)
-        ?? OptionPlans.Server([servers.Get(name)], Find(name).Group, [], files: files)!;
+        ?? OptionPlans.Server([servers.Get(name)], Find(name).Group, [], files: files)! with
+        {
+            Section = Find(name).Section,
+        };
 
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
     public ClientPlan Client(string name)

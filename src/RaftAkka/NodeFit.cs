@@ -3,13 +3,14 @@ using RaftAkka.AkkaInternals;
 using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Wire;
 
 namespace RaftAkka;
 
 /// <summary>
-/// Finds what is missing where an application has started a node's actor itself. Only the dispatchers are
-/// needed in every case: a single server also works without a network, for a client in its own process.
+/// Finds what is missing where an application has started a node's actor itself. Only missing dispatchers and
+/// an open port stop it: a single server also works without a network, for a client in its own process.
 /// </summary>
 internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNodeSettings settings)
 {
@@ -23,11 +24,12 @@ internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNo
     public RaftConfigurationException? Refusal()
     {
         var missing = HostSettings.Dispatchers.Where(id => !system.Dispatchers.HasDispatcher(id)).ToList();
-        if (missing is []) return null;
-
-        return new RaftConfigurationException(
-            $"The actor system '{system.Name}' of a Raft node",
-            [$"It lacks {string.Join(", ", missing)}. {AddDefaults}", .. Obstacles()]);
+        var mistake = missing is []
+            ? TlsRule.InSharedSystem(system.Settings.Config).MistakeOf(RemotingPorts.OpenIn(system))
+            : $"It lacks {string.Join(", ", missing)}. {AddDefaults}";
+        return mistake is null
+            ? null
+            : new($"The actor system '{system.Name}' of a Raft node", [mistake, .. Obstacles()]);
     }
 
     /// <summary>What keeps peers or clients in other processes from reaching the node.</summary>

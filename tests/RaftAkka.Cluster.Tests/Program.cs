@@ -1,3 +1,4 @@
+using RaftAkka.Cluster.Tests.Defaults;
 using RaftAkka.Cluster.Tests.Lifetime;
 using RaftAkka.Cluster.Tests.Reporting;
 
@@ -12,6 +13,12 @@ if (args is ["page"])
 if (args is ["web", .. var settings])
 {
     await RefusedStartTests.RunApplicationAsync(settings);
+    return;
+}
+
+if (args is [OwnNetwork.Verb, var type, var method])
+{
+    await OwnNetwork.RunPartAsync(type, method);
     return;
 }
 

@@ -49,8 +49,11 @@ public sealed class ConfiguredValueTests
     }
 
     [Fact]
-    public void A_certificate_without_the_switch_gets_a_warning() => Assert.StartsWith(
-        "TLS is off", Assert.Single(Plan(("Tls:Certificate", "n1.pem"))!.Warnings), StringComparison.Ordinal);
+    public void A_certificate_without_the_switch_is_a_mistake()
+    {
+        Assert.Null(Plan(("Tls:Certificate", "n1.pem")));
+        Assert.Contains("so TLS would be off", Assert.Single(_mistakes), StringComparison.Ordinal);
+    }
 
     private ServerPlan? Plan(params (string, string?)[] values) =>
         OptionPlans.Server([Options(values)], "raft", _mistakes);

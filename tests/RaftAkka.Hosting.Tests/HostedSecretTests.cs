@@ -75,7 +75,6 @@ public sealed class HostedSecretTests : HostedApplication
         Assert.Contains("A secret is set, but the transport", refused.Message, StringComparison.Ordinal);
     }
 
-    // WithRaft ignores a section with mistakes if the code is complete, which would leave the port open.
     [Fact]
     public async Task A_secret_under_a_misspelt_key_fails_the_start_of_a_server_beside_an_actor_system()
     {
@@ -85,19 +84,6 @@ public sealed class HostedSecretTests : HostedApplication
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
 
         Assert.Contains("Did you mean Raft:Secret?", refused.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_file_with_a_secret_fails_the_start_if_its_section_would_be_ignored()
-    {
-        await File.WriteAllTextAsync(PathOf("secret"), _secret);
-        using var host = Host(
-            services => services.AddAkka("app", akka => akka.WithRaft(Server)),
-            ("Raft:SecretFile", PathOf("secret")), ("Raft:Size", "large"));
-
-        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
-
-        Assert.Contains("Raft:Size is not a setting", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -153,7 +139,6 @@ public sealed class HostedSecretTests : HostedApplication
         Assert.Contains("Line 2: '(hidden)' is a key without", refused.Message, StringComparison.Ordinal);
     }
 
-    // An application may keep a secret of its own under that key.
     [Theory]
     [InlineData("Raft:Secret", "hunter2")]
     [InlineData("Raft:Secret", "")]
@@ -161,18 +146,18 @@ public sealed class HostedSecretTests : HostedApplication
     [InlineData("Raft:SecretFile", "")]
     [InlineData("Raft:SecretFile", "own")]
     [InlineData("Raft:SecretFile", "missing")]
-    public void An_ignored_section_with_another_kind_of_secret_warns_that_TLS_is_off(string key, string value)
+    public void Another_kind_of_secret_in_the_section_is_refused(string key, string value)
     {
         File.WriteAllText(PathOf("own"), "hunter2");
         if (value is "own" or "missing") value = PathOf(value);
-        using var host = Host(_ => { }, (key, value), ("Raft:Size", "large"));
-        var (options, warnings) = (new RaftOptions(), new List<string>());
+        using var host = Host(_ => { }, (key, value));
+        var options = new RaftOptions();
         Server(options);
 
-        new CompanionOptions(host.Services, Patience.Akka, warnings.Add).Server(options);
+        var refused = Assert.Throws<RaftConfigurationException>(
+            () => new CompanionOptions(host.Services, Patience.Akka).Server(options));
 
-        Assert.Contains(warnings, one => one.StartsWith("TLS is off", StringComparison.Ordinal));
-        Assert.DoesNotContain("hunter2", string.Concat(warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -180,7 +165,7 @@ public sealed class HostedSecretTests : HostedApplication
     [InlineData("raft { secret-file = MISSING }", null, "raft.secret-file")]
     [InlineData("raft.secret = MISSING", "Secret", null)]
     [InlineData("raft { secret = off, secret = MISSING }", null, null)]
-    public async Task A_file_whose_secret_is_a_missing_variable_warns_unless_TLS_is_on_or_meant_to_be_off(
+    public async Task A_secret_that_is_a_missing_variable_is_refused_unless_TLS_is_on_or_meant_to_be_off(
         string hocon, string? option, string? named)
     {
         await File.WriteAllTextAsync(PathOf("node.conf"), hocon.Replace("MISSING", "${?NO_SUCH_VARIABLE}"));
@@ -188,10 +173,11 @@ public sealed class HostedSecretTests : HostedApplication
         var options = new RaftOptions { ConfigFile = PathOf("node.conf") };
         Server(options);
 
-        var plan = new CompanionOptions(host.Services, Patience.Akka, Assert.Fail).Server(options);
+        var failure =
+            Record.Exception(() => new CompanionOptions(host.Services, Patience.Akka).Server(options));
 
         Assert.Equal(
-            named is null ? [] : [$"TLS is off: the variable in {named} is not set"],
-            plan.Warnings.Select(warning => warning.Split(". ")[0]));
+            named is null ? null : $"The variable in {named} is not set, so TLS would be off",
+            ((RaftConfigurationException?)failure)?.Mistakes.Single().Split(". ")[0]);
     }
 }

@@ -128,19 +128,6 @@ public sealed class OneHostingPathTests : HostedApplication
         }
     }
 
-    [Theory]
-    [InlineData("Raft:Tls:Enabled", "true")]
-    [InlineData("Raft:ConfigFile", "tls.conf")]
-    public async Task A_section_that_may_ask_for_TLS_is_never_ignored(string key, string value)
-    {
-        using var host = Application(
-            "WithRaft", Server, ("Raft:NodeId", "7"), ("Raft:Secret", "hunter2"), (key, value));
-
-        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
-
-        Assert.Contains("Raft:NodeId is not a setting", refused.Message, StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task A_health_check_without_a_server_says_so()
     {

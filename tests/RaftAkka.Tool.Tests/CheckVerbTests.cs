@@ -7,7 +7,7 @@ public sealed class CheckVerbTests : IDisposable
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string Node =
-        """raft { cluster-id = c, id = n1, data-directory = d, members += { id = n1, address = "h:1" } }""";
+        """raft { cluster-id = c, id = n1, data-directory = d, members += {id=n1, address="[::1]:1"} }""";
 
     private const string Digits = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
     private const string Secret = $"raftakka1_{Digits}7a9035fb";
@@ -24,8 +24,9 @@ public sealed class CheckVerbTests : IDisposable
     [InlineData("", "raft.schedule-collections = on\n")]
     [InlineData("raft.schedule-collections = off", "raft.schedule-collections = off   # n.conf")]
     [InlineData("raft.cache-bytes-max = 5 MiB", "#        5 MiB  the log's cache\n")]
-    [InlineData("raft.etcd { listen = \"h:2\", memory-max = 40 MiB }", " 40 MiB  etcd calls and watches\n")]
-    [InlineData("raft.tls = null", "raft.tls.enabled = off\n")]
+    [InlineData("raft.etcd { listen = \"[::1]:2\", memory-max = 40 MiB }",
+        " 40 MiB  etcd calls and watches\n")]
+    [InlineData("raft.tls = null", "raft.tls.enabled = auto\n")]
     [InlineData("akka.log-config-on-start = No", "akka.log-config-on-start = off")]
     [InlineData("akka.remote.retry-gate-closed-for = 1 sec", "closed-for = \"1 s\"")]
     [InlineData("akka.remote.use-passive-connections = off", "use-passive-connections = on")]
@@ -42,6 +43,9 @@ public sealed class CheckVerbTests : IDisposable
 
     [Theory]
     [InlineData("tls { enabled = on, authorities = [ca.pem] }", "Write raft.tls")]
+    [InlineData("tls.revoked = ca.crl", "Write raft.tls")]
+    [InlineData("raft.tls.check-host = on, revoked = ca.crl", "Write raft.tls.revoked")]
+    [InlineData("raft.tls.certificate = n1.pem", "raft.tls.enabled is not, so TLS would be off")]
     [InlineData("Raft.join = on", "lower case")]
     [InlineData("\"raft.join\" = on", "Remove the quotes")]
     [InlineData("akka { raft.join = on }", "Move raft out")]
@@ -71,7 +75,6 @@ public sealed class CheckVerbTests : IDisposable
     }
 
     [Theory]
-    [InlineData("raft.tls.certificate = n1.pem", "warning: TLS is off")]
     [InlineData("join = on", "Did you mean raft.join?")]
     [InlineData("shop.port = 80", "warning: Neither RaftAkka nor Akka reads shop")]
     [InlineData("raft.members += { id = N1, address = \"h:2\" }", "differ only in case")]
@@ -111,9 +114,26 @@ public sealed class CheckVerbTests : IDisposable
         Assert.Equal(2, Check(Tls).Status);
 
         new Calling().With("cert", "ca", "--dir", Path.Combine(_folder, "keys"));
-        new Calling().With("cert", "node", "n1", "h", "--dir", Path.Combine(_folder, "keys"));
+        new Calling().With("cert", "node", "n1", "::1", "--dir", Path.Combine(_folder, "keys"));
 
         Assert.EndsWith("TLS is on.\n", Check(Tls).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("raft.listen = \"0.0.0.0:1\"", 2, "Raft's port 0.0.0.0:1 has no TLS")]
+    [InlineData("raft.listen-clients = \"192.0.2.1:2\"", 2, "Raft's port 192.0.2.1:2 has no TLS")]
+    [InlineData("raft { listen = \"[::]:1\", tls.enabled = off }", 0, "TLS is off")]
+    [InlineData($"raft {{ listen = \"[::]:1\", secret = {Secret} }}", 0, "TLS is on")]
+    [InlineData("raft.listen = \"localhost:1\"", 0, "TLS is off")]
+    [InlineData("raft { etcd.listen = \"0.0.0.0:2\", tls.enabled = off }", 2, "port 0.0.0.0:2 has no TLS")]
+    [InlineData("raft.etcd { listen = \"0.0.0.0:2\", insecure = on }", 0, "TLS is off")]
+    [InlineData("raft.secret = ${?NO_SUCH_VARIABLE}", 2, "The variable in raft.secret is not set")]
+    public void A_port_beyond_loopback_needs_TLS_or_the_opt_out(string line, int status, string expected)
+    {
+        var called = Check(line);
+
+        Assert.Contains(expected, called.Error, StringComparison.Ordinal);
+        Assert.Equal(status, called.Status);
     }
 
     [Fact]
@@ -129,7 +149,7 @@ public sealed class CheckVerbTests : IDisposable
     [InlineData($"raft.secret = {Secret}", 0, "TLS is on, with the secret's fingerprint 6dbbc905.")]
     [InlineData($"s = {Secret}, raft.secret = [${{s}}]", 0, "raft.secret = \"(hidden)\"")]
     [InlineData("raft.secret-file = secret", 0, "fingerprint 6dbbc905")]
-    [InlineData($"raft.secret = {Secret}, raft.tls.certificate = n1.pem", 0, "certificate has no effect")]
+    [InlineData($"raft.secret = {Secret}, raft.tls.certificate = n1.pem", 2, "certificate has no effect")]
     [InlineData($"raft.backup.target = {Secret}", 0, "raftakka1_(hidden)")]
     [InlineData($"raft {{ secret = {Secret}, etcd {{ listen = \"h:2\", insecure = on }} }}", 0, "TLS is on")]
     [InlineData($"raft {{ secret = {Secret}, etcd.listen = \"h:2\" }}", 2, "raft.etcd.insecure = on")]
@@ -169,7 +189,7 @@ public sealed class CheckVerbTests : IDisposable
     public void A_rule_that_has_lost_its_keys_with_a_variable_causes_a_warning(string keys, bool warns)
     {
         new Calling().With("cert", "ca", "--dir", _folder);
-        new Calling().With("cert", "node", "n1", "h", "--dir", _folder);
+        new Calling().With("cert", "node", "n1", "::1", "--dir", _folder);
 
         var called = Check($$"""
             prefix = "orders/"
@@ -229,7 +249,8 @@ public sealed class CheckVerbTests : IDisposable
     [InlineData("--data d", 2, "Several of raft.servers are on this machine")]
     public void One_file_is_for_servers_and_clients(string flags, int status, string verdict)
     {
-        File.WriteAllText(FilePath, """raft { cluster-id = c, servers = "127.0.0.1:{1..3}" }""");
+        File.WriteAllText(
+            FilePath, """raft { cluster-id = c, servers = "127.0.0.1:{1..3}", tls.enabled = off }""");
 
         var called = new Calling()
             .With(["check", FilePath, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
@@ -256,7 +277,7 @@ public sealed class CheckVerbTests : IDisposable
     [Theory]
     [InlineData("snapshots.keep=3", 0, "raft.snapshots.keep = 3\n")]
     [InlineData("raft.tls.check-host=off", 0, "raft.tls.check-host = off\n")]
-    [InlineData("etcd.listen=h:2", 0, "etcd calls and watches")]
+    [InlineData("etcd.listen=[::1]:2", 0, "etcd calls and watches")]
     [InlineData("backup.target=off", 0, "raft.backup.target = \"\"\n")]
     [InlineData("snapshots.keep=many", 2, "SnapshotsKept is 'many'")]
     [InlineData("snapshots.keep", 2, "--set needs a key and a value")]

@@ -26,7 +26,8 @@ public sealed class NodeFileTests : IDisposable
     public void The_command_line_overrides_the_listen_address_of_the_file()
     {
         Assert.Equal("127.0.0.1:7", Load("raft.listen = \"127.0.0.1:7\"").Settings.Listen);
-        Assert.Equal("0.0.0.0:8", Load("raft.listen = \"127.0.0.1:7\"", listen: "0.0.0.0:8").Settings.Listen);
+        Assert.Equal(
+            "127.0.0.2:8", Load("raft.listen = \"127.0.0.1:7\"", listen: "127.0.0.2:8").Settings.Listen);
     }
 
     [Fact]

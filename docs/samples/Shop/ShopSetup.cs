@@ -9,7 +9,7 @@ namespace Shop;
 
 public static class ShopSetup
 {
-    /// <summary>The whole setup. On separate machines, each copy finds its address by itself.</summary>
+    /// <summary>The whole setup on one machine. On several, the copies also need a secret.</summary>
     public static void Add(IServiceCollection services, string dataDirectory, string servers, string? address)
     {
         services.AddAkka("shop", akka => akka

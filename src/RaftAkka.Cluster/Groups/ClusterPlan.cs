@@ -44,7 +44,7 @@ internal sealed class ClusterPlan
     public string ClusterId { get; }
 
     /// <inheritdoc cref="ClusterSection.RequiresTls"/>
-    public bool? RequiresTls => _section.RequiresTls;
+    public bool RequiresTls => _section.RequiresTls;
 
     /// <inheritdoc cref="NodeLocation.Address"/>
     public string? Address => _location.Address;

@@ -36,17 +36,14 @@ internal sealed class ClusterSection
 
         var file = (files ?? new()).Load(own.Text("config-file"), mistakes);
 
-        // An application may keep a secret of its own at the top level. ClusterPorts warns of that.
-        var top = new SettingValues(application);
-        Secret = SecretAmong(
-            SettingValues.InSection(section), file,
-            SecretSettings.LooksOurs(top.Section) ? top : SettingValues.None);
+        var top = SecretSettings.IsSet(application) ? new(application) : SettingValues.None;
+        Secret = SecretAmong(SettingValues.InSection(section), file, top);
 
         // The empty defaults must not hide the values of the file.
         var chosen = SettingValues.InSection(section)
             .Without(key => key is ClusterPlan.StopDelay or ClusterPlan.RequireTls || !own.Has(key));
         Values = new(new SettingLayers(Secret, chosen).Config);
-        RequiresTls = own.Has(ClusterPlan.RequireTls) ? own.Boolean(ClusterPlan.RequireTls, true) : null;
+        RequiresTls = own.Boolean(ClusterPlan.RequireTls, true);
         var inFile = new SettingReader(file.Section, SettingKeys.Root, mistakes);
         Servers = ServerList.Split(Source("servers").Texts("servers"));
         (ClusterId, Address, Listen) = (Text("cluster-id"), Text("address"), Text("listen"));
@@ -78,8 +75,8 @@ internal sealed class ClusterSection
     /// <summary>The two settings of the secret, for both groups and for Akka.Remote.</summary>
     public SettingValues Secret { get; }
 
-    /// <summary>Whether both ports must have TLS; null if the user has not decided.</summary>
-    public bool? RequiresTls { get; }
+    /// <summary>Whether each port that is not on loopback must have TLS.</summary>
+    public bool RequiresTls { get; }
 
     public IReadOnlyList<string> Servers { get; }
 

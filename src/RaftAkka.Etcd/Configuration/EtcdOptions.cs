@@ -6,6 +6,7 @@ using RaftAkka.KeyValue.Data;
 using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Etcd.Configuration;
@@ -18,6 +19,9 @@ public sealed partial class EtcdOptions
     private const string Section = "raft.etcd";
     private const int MiB = 1024 * 1024;
     private const long MemoryMin = 32 * MiB;
+
+    private const string UseCertificates =
+        "Make certificates for the servers and etcd's clients with 'raftakka cert', and set raft.tls.";
 
     private static readonly string[] Keys =
     [
@@ -36,8 +40,8 @@ public sealed partial class EtcdOptions
     public string? Advertise { get; set; }
 
     /// <summary>
-    /// Whether the endpoint has no TLS although the cluster has. Everybody who can connect may then read and
-    /// change all data. Default: no.
+    /// Whether the endpoint may run without TLS beyond loopback, or although the cluster has TLS. Everybody
+    /// who can connect may then read and change all data. Default: no.
     /// </summary>
     public bool Insecure { get; set; }
 
@@ -120,6 +124,10 @@ public sealed partial class EtcdOptions
         options.Check(reader);
         if (options.Listen is not null) options.CheckAccess(config, reader);
         SettingRules.Require(Section, mistakes);
+        if (options is { Listen: { } listen, OwnTls: null } && !TlsSettings.IsOn(config))
+            new TlsRule(UseCertificates, $"{Section}.insecure = on", options.Insecure).Require(
+                Section,
+                [OpenPort.OnAnyAddress($"The etcd endpoint's port {listen}", Addresses.HostOf(listen))]);
         return options;
     }
 

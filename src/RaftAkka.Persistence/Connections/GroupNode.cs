@@ -37,6 +37,7 @@ internal sealed class GroupNode
             Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,
+                Tls = plan.Tls,
                 GroupBeside = plan.GroupBeside,
                 Memory = memory,
                 OnEvent = plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent,

@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -27,6 +28,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
 
     /// <summary>The group that <see cref="Beside"/> has named; null if there is none.</summary>
     public GroupName? GroupBeside { get; private init; }
+
+    /// <summary>What the server's ports need, in the words of the way of hosting.</summary>
+    public TlsRule Tls { get; init; } = TlsRule.InHocon(Client.Config);
 
     /// <summary>Whether the <see cref="ReadBackCheck"/> is on.</summary>
     public bool ReadsBack { get; private init; }

@@ -198,11 +198,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var files = new ConfigFiles();
         var plan = GroupPlan.Read(Settings, plugin, files);
         var node = NodePlan.OfJournal(plugin, [plan.Server], application, files);
-        if (!plan.IsEmbedded)
-            new ApplicationPorts(application, plan.Client.Config, plan.Server?.Settings)
-            {
-                CureOfRaft = $"Set secret or tls in the section {plugin}.",
-            }.Watch();
+        if (!plan.IsEmbedded) plan = JournalPorts.Check(application, plugin, plan);
         return StartHost(
             plan.Within(node), files, plan.IsEmbedded ? EmbeddedInCluster.Of(application, plugin) : null);
     }

@@ -38,6 +38,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
     public static ClientFile From(RaftConfigFile file, ClientTarget target)
     {
         SettingRules.Require(file.Path, TcpSettings.MistakesIn(file.Config));
+        file.RequireSecrets();
         TlsCheck.Run(file.Config, server: null, DateTimeOffset.UtcNow);
         var config = WithOverrides(file.Config, target with { Seeds = SeedsFor(target, file) });
         var settings = RaftConfiguration.ClientSettings(config, file.Path);

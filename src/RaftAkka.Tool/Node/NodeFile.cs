@@ -18,9 +18,8 @@ namespace RaftAkka.Tool.Node;
 /// <summary>A server's file, with the overrides of the command line.</summary>
 /// <param name="Settings">The server's settings.</param>
 /// <param name="Config">The whole file, including Akka's settings.</param>
-/// <param name="UsesTls">Whether only the owners of certificates can connect.</param>
 /// <param name="LogLevel">The log level: from the command line, from <c>akka.loglevel</c>, or info.</param>
-internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool UsesTls, LogLevel LogLevel)
+internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, LogLevel LogLevel)
 {
     private const string LevelKey = "akka.loglevel";
 
@@ -85,9 +84,14 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
             config, options => (options.Listen, options.WarmsUp) = (arguments.Etcd ?? options.Listen, true));
         if (etcd.Listen is not null && machine != NodeMachine.Store)
             throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
+        var rule = TlsRule.InHocon(config) with
+        {
+            Cure = TlsRule.UseSecret($"the variable {SecretVariables.Secret}, or in raft.secret-file"),
+        };
+        rule.Require(arguments.File, OpenPort.OfServer(settings, config));
         var ofDirectory = machine.CheckDirectory(arguments.File, settings.DataDirectory);
         return new NodeFile(
-            settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
+            settings, config, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
         {
             Etcd = etcd.Listen is null ? null : etcd,
             Warnings = [.. file.Warnings, .. SettingWarnings.Of(config, settings), .. ofDirectory],

@@ -10,7 +10,6 @@ using RaftAkka.Inbound;
 using RaftAkka.KeyValue;
 using RaftAkka.Platform;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Tool.Cli;
@@ -78,7 +77,6 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         if (stop.IsCancellationRequested) return ExitCode.Done;
         foreach (var warning in file.Warnings) Log(format, LogLevel.WarningLevel, warning, LogId.SettingDoubtful);
         EtcdSetup.RefuseData(settings.DataDirectory);
-        WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
         if (file.Etcd?.Listen is { } etcdAddress) await EtcdEndpoint.FindFreeAsync(etcdAddress);
         using var metrics = observers is null ? null : HttpEndpoint.CollectMetrics();
@@ -161,17 +159,6 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         // The endpoints serve until another server leads.
         await server.StepDownAsync(handOverLimit: StopTimeout / 2);
         return ExitCode.Done;
-    }
-
-    private void WarnIfOpen(NodeFile file, LogFormat format)
-    {
-        string?[] addresses = [file.Settings.Listen ?? OwnAddress.Of(file.Settings), file.Settings.ListenClients];
-        var open = string.Join(" and ", addresses.Where(address => address is not null && !Addresses.IsLoopback(address)));
-        if (file.UsesTls || open.Length == 0) return;
-
-        Log(format, LogLevel.WarningLevel,
-            $"Server {file.Settings.Server} listens on {open} without TLS, so everyone who can connect may read and change all data. "
-            + "Set a secret or turn on raft.tls, or let only trusted machines reach the port.");
     }
 
     private void SayReady(RaftNodeSettings settings)

@@ -86,7 +86,7 @@ internal static class HostingWays
     private static void Beside(PlanInputs inputs, PlanFacts facts, Action<CompanionOptions> plan)
     {
         using var provider = Services(inputs.Configuration("Raft")).BuildServiceProvider();
-        plan(new(provider, inputs.Hocon("hocon", "raft"), warning => facts.Add("log", "warning", warning)));
+        plan(new(provider, inputs.Hocon("hocon", "raft")));
     }
 
     private static void SharedServer(PlanInputs inputs, PlanFacts facts)

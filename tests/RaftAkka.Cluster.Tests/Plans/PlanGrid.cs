@@ -63,7 +63,9 @@ internal static class PlanGrid
         "config: AutoInitialize=perhaps",
         "journal: auto-initialize = off",
         "hocon: stop-delay = 9 s",
-        "config: Tls:Certificate=config.pem | file: tls { certificate = file.pem, check-host = off }",
+        "config: Tls:Certificate=config.pem | file: tls { certificate = file.pem, check-host = off }"
+            + ", tls.enabled = off",
+        "config: Tls:Certificate=config.pem",
         "hocon: tls.check-host = off | journal: tls.key-policy = own",
         "hocon: tls.enabled = on",
         "config: Tls:Enabled=true",
@@ -77,7 +79,7 @@ internal static class PlanGrid
         "config: SnapshotsKept=0; Client:Timeout=soon",
         "code: Cluster=a b",
         $"hocon: {Members}",
-        "flags: id=n7; data=flag; listen=0.0.0.0:4052",
+        "flags: id=n7; data=flag; listen=127.0.0.3:4052",
         "flags: address=127.0.0.2:4051; port=4059",
     ];
 

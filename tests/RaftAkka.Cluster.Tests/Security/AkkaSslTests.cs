@@ -5,13 +5,14 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Transport.DotNetty;
 using RaftAkka.Cluster.Tests.Guarantees;
+using RaftAkka.Tcp;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Security;
 
-/// <summary>The warnings about Akka's own TLS, held against what Akka does.</summary>
+/// <summary>Which of Akka's own TLS counts as open, held against what Akka does.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class AkkaSslTests : IDisposable
 {
@@ -31,7 +32,7 @@ public sealed class AkkaSslTests : IDisposable
     [InlineData("", "unchecked", "suppress-validation is on")]
     [InlineData($"{OneSided}, {Unchecked}", "strict", null)]
     [InlineData("", "own validator", null)]
-    public async Task The_start_warns_exactly_if_Akkas_port_serves_a_stranger(
+    public async Task Akkas_port_counts_as_open_exactly_if_it_serves_a_stranger(
         string hocon, string setup, string? cause)
     {
         using var own = X509CertificateLoader.LoadPkcs12(NewCertificate(), password: null);
@@ -44,23 +45,11 @@ public sealed class AkkaSslTests : IDisposable
             _ => null,
         });
 
-        var warnings = (await node.ReadLogAsync()).Split('\n')
-            .Where(line => line.Contains("serves callers", StringComparison.Ordinal));
+        var gaps = RemotingPorts.OpenIn(node.System).Select(port => port.Gap);
 
         Assert.Equal(cause is not null, await ServesStrangerAsync(node));
-        if (cause is null) Assert.Empty(warnings);
-        else Assert.Contains(cause, Assert.Single(warnings), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("on", "Akka's enable-ssl does not apply to that port")]
-    [InlineData("off", "ssl.certificate has no effect, because enable-ssl is off")]
-    public async Task The_start_warns_of_a_certificate_that_misses_a_port(string enabled, string warning)
-    {
-        await using var node =
-            await StartAsync($"{Ssl("instance", "")}\nakka.remote.dot-netty.tcp.enable-ssl = {enabled}");
-
-        Assert.Contains(warning, await node.ReadLogAsync(), StringComparison.Ordinal);
+        if (cause is null) Assert.Empty(gaps);
+        else Assert.Contains(cause, Assert.Single(gaps), StringComparison.Ordinal);
     }
 
     private static byte[] NewCertificate()

@@ -1,9 +1,9 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using RaftAkka.Cluster.Tests.Guarantees;
-using RaftAkka.Hosting;
-using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
@@ -13,7 +13,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Security;
 
-/// <summary>Applications whose TLS covers less than it seems to. They start, and warn.</summary>
+/// <summary>Applications whose TLS covers less than it seems to. The ports are on loopback.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class OpenPortTests : IDisposable
 {
@@ -35,93 +35,39 @@ public sealed class OpenPortTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(OfGroups, true, false, true, "Raft's TLS does not apply to that port")]
-    [InlineData(
-        AtTop, true, true, false, "raft.tls at the top level of the application's HOCON does not apply")]
-    [InlineData(AtTop, false, true, true, "Akka's own transport ignores raft.tls")]
-    [InlineData($"{AtTop} {OfGroups}", false, false, true, "set UseRaftTransport")]
-    [InlineData($"{AtTop} {OfGroups}", true, false, false, "")]
-    [InlineData("", true, false, false, "")]   // On loopback.
-    public async Task The_start_names_each_port_that_the_TLS_misses(
-        string sections, bool usesOurTransport, bool namesRafts, bool namesAkkas, string explanation)
+    [InlineData(OfGroups, true), InlineData(AtTop, true), InlineData($"{AtTop} {OfGroups}", true)]
+    [InlineData(OfGroups, false), InlineData("", false)]
+    public async Task Each_port_may_have_its_own_TLS_or_none(string sections, bool usesOurTransport)
     {
         await using var node =
             await StartAsync(sections, options => options.UseRaftTransport = usesOurTransport);
-
-        var log = await node.ReadLogAsync();
-        Assert.Equal(
-            (namesRafts, namesAkkas, namesRafts || namesAkkas, true),
-            (Has($"no TLS on Raft's port {_address}"),
-                Has($"no TLS on Akka.Remote's port {RemotingOf(node)}"),
-                Has("RaftCluster:Secret"), Has(explanation)));
-
-        bool Has(string text) => log.Contains(text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task RequireTls_refuses_one_open_port_and_accepts_certificates_on_both()
-    {
-        static void Require(RaftClusterOptions all) => (all.UseRaftTransport, all.RequireTls) = (true, true);
-
-        var failure =
-            await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(OfGroups, Require));
-        await using var node = await StartAsync($"{AtTop} {OfGroups}", Require);
-
-        Assert.Contains("there is no TLS on Akka.Remote's port", failure.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task RequireTls_does_not_concern_a_node_that_is_alone()
-    {
-        await using var node = await HostedNode.StartAsync(akka => akka
-            .WithRaftCluster(
-                options => (options.DataDirectory, options.RequireTls) = (_folder["data"], true)));
 
         Assert.DoesNotContain("TLS", await node.ReadLogAsync(), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(null, true)]
-    [InlineData(false, false)]
-    public async Task A_node_without_any_TLS_warns_beyond_loopback_unless_it_has_opted_out(
-        bool? option, bool warns)
+    [InlineData(AtTop, false, "", $"Raft's port, which would have no TLS. Move it to {OfGroups}")]
+    [InlineData($"{AtTop} {OfGroups}", false, "", "Akka's own transport ignores raft.tls")]
+    [InlineData(OfGroups, false, $"{AtTop}.revoked = ca.crl", $"has no effect. Move it to {OfGroups}.")]
+    [InlineData("", false, $"{OfGroups}.certificate = instance.pem", "raft.tls.enabled is not")]
+    [InlineData($"{AtTop} {OfGroups}", true, $"{AtTop}.revoked = ca.crl", $"Set {OfGroups}.revoked, too.")]
+    [InlineData($"{AtTop} {OfGroups}", true, $"{OfGroups}.revoked = ca.crl", "apply to Akka.Remote's port")]
+    public async Task A_setting_that_misses_its_port_fails_the_start(
+        string sections, bool usesOurTransport, string more, string mistake)
     {
-        // The only member dials nobody, so nothing looks this name up.
-        await using var node = await StartAsync(
-            "", options => options.RequireTls = option,
-            "akka.remote.dot-netty.tcp.public-hostname = shop.invalid");
+        WriteRevocationList();
 
-        var both = $"no TLS on Raft's port {_address} and on Akka.Remote's port shop.invalid:";
-        Assert.Equal(warns, (await node.ReadLogAsync()).Contains(both, StringComparison.Ordinal));
+        var failure = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => StartAsync(sections, options => options.UseRaftTransport = usesOurTransport, more));
+
+        Assert.Contains(mistake, failure.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("", null, "There is no TLS on Akka.Remote's port shop.invalid:")]
-    [InlineData("", true, "There is no TLS on Akka.Remote's port shop.invalid:")]
-    [InlineData("", false, null)]
-    [InlineData(AtTop, null, "Akka's own transport ignores raft.tls")]
-    public async Task A_node_that_is_alone_warns_of_Akkas_port_beyond_loopback(
-        string section, bool? option, string? warning)
+    [Fact]
+    public async Task A_transport_of_the_applications_own_is_not_called_open()
     {
-        await using var node = await HostedNode.StartAsync(akka => akka
-            .AddHocon(section is "" ? "" : Tls(section, "instance"), HoconAddMode.Prepend)
-            .AddHocon("akka.remote.dot-netty.tcp.public-hostname = shop.invalid", HoconAddMode.Prepend)
-            .WithRaftCluster(
-                options => (options.DataDirectory, options.RequireTls) = (_folder["data"], option)));
-
-        var log = await node.ReadLogAsync();
-        Assert.Equal(warning is not null, log.Contains(warning ?? "TLS", StringComparison.Ordinal));
-        Assert.DoesNotContain("Raft's port", log, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(OfGroups, true, "cannot tell whether Akka.Remote's port shop.invalid:1 has TLS")]
-    [InlineData("", null, "There is no TLS on Raft's port")]
-    public async Task A_transport_of_the_applications_own_is_not_called_open(
-        string sections, bool? option, string warning)
-    {
-        await using var node = await StartAsync(sections, options => options.RequireTls = option, $$"""
-            akka.remote { enabled-transports = [akka.remote.own], dot-netty.tcp.hostname = shop.invalid }
+        await using var node = await StartAsync(OfGroups, _ => { }, $$"""
+            akka.remote { enabled-transports = [akka.remote.own], dot-netty.tcp.hostname = "0.0.0.0" }
             akka.remote.own {
               transport-class = "Akka.Remote.Transport.TestTransport, Akka.Remote", applied-adapters = []
               local-address = "own://shop@shop.invalid:1", scheme-identifier = own
@@ -129,48 +75,27 @@ public sealed class OpenPortTests : IDisposable
             }
             """);
 
-        var log = await node.ReadLogAsync();
-        Assert.Contains(warning, log, StringComparison.Ordinal);
-        Assert.DoesNotContain("on Akka.Remote's port", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("TLS", await node.ReadLogAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_journal_warns_that_the_top_level_does_not_reach_it()
+    public async Task A_journal_that_the_top_level_does_not_reach_starts_only_if_that_is_meant()
     {
-        await using var node = await HostedNode.StartAsync(akka => akka
+        var failure = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartJournalAsync(""));
+        await using var node = await StartJournalAsync("tls.enabled = off");
+
+        Assert.Contains(
+            "Move it to akka.persistence.journal.raft.tls.", failure.Message, StringComparison.Ordinal);
+
+        Task<HostedNode> StartJournalAsync(string more) => HostedNode.StartAsync(akka => akka
             .AddHocon(Tls(AtTop, "instance"), HoconAddMode.Prepend)
             .AddHocon(
                 $$"""
                 akka.persistence.journal.raft { id = n1, members = [{ id = n1, address = "{{_address}}" }] }
+                akka.persistence.journal.raft { {{more}} }
                 """,
                 HoconAddMode.Prepend)
             .WithRaftPersistence(options => options.DataDirectory = _folder["data"]));
-
-        Assert.Matches(
-            $"no TLS on Raft's port {_address}.*in the section akka.persistence.journal.raft",
-            await node.ReadLogAsync());
-    }
-
-    [Fact]
-    public async Task A_server_beside_an_application_warns_of_the_applications_port()
-    {
-        await using var node = await HostedNode.StartAsync(akka => akka
-            .AddHocon(
-                $$"""
-                akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }
-                raft { cluster-id = shop, id = n1, members = [{ id = n1, address = "{{_address}}" }] }
-                {{Tls(AtTop, "instance")}}
-                """,
-                HoconAddMode.Prepend)
-            .WithRaft(options =>
-            {
-                options.DataDirectory = _folder["data"];
-                options.StateMachine = () => new KeyValueMachine();
-            }));
-
-        Assert.Contains(
-            $"no TLS on Akka.Remote's port {RemotingOf(node)}", await node.ReadLogAsync(),
-            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -202,6 +127,14 @@ public sealed class OpenPortTests : IDisposable
     private static string RemotingOf(HostedNode node) =>
         $"127.0.0.1:{((ExtendedActorSystem)node.System).Provider.DefaultAddress.Port}";
 
+    private void WriteRevocationList()
+    {
+        var (pem, key) = (_folder["tls/ca.pem"], _folder["tls/ca.key"]);
+        using var authority = X509Certificate2.CreateFromPemFile(pem, key);
+        File.WriteAllBytes(_folder["tls/ca.crl"], new CertificateRevocationListBuilder()
+            .Build(authority, 1, DateTimeOffset.UtcNow + Validity, HashAlgorithmName.SHA256));
+    }
+
     private string Tls(string section, string name) => $$"""
         {{section}} {
           enabled = on, directory = {{HoconPath.Quoted(_certificates.Path)}}
@@ -222,8 +155,9 @@ public sealed class OpenPortTests : IDisposable
             """;
         var tls =
             sections.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(one => Tls(one, "instance"));
+        var rules = sections.Contains(OfGroups, StringComparison.Ordinal) ? Rules : "";
         return HostedNode.StartAsync(akka => akka
-            .AddHocon($"{string.Concat(tls)}{Rules}\n{more}", HoconAddMode.Prepend)
+            .AddHocon($"{string.Concat(tls)}{rules}\n{more}", HoconAddMode.Prepend)
             .WithRaftCluster(options =>
             {
                 (options.DataDirectory, options.Address) = (_folder["data"], _address);

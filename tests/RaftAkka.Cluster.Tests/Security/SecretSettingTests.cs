@@ -43,7 +43,7 @@ public sealed class SecretSettingTests : IDisposable
     [InlineData("", "raft.secret = SECRET")]
     public async Task Each_source_secures_both_ports(string setting, string hocon)
     {
-        await using var node = await StartAsync($"{setting} RequireTls=true", hocon);
+        await using var node = await StartAsync(setting, hocon);
 
         var tool = JournalTool.Patient("--config", _folder["node.conf"], "--seed", _address);
         await Within.Eventually(
@@ -69,7 +69,9 @@ public sealed class SecretSettingTests : IDisposable
     [InlineData("", "akka.persistence.journal.raft.secret = SECRET", "has a secret of its own")]
     [InlineData("", $"shop.copy = SECRET\n{LogsAll}", "Akka would log the secret")]
     [InlineData("Servers=SECRET", "", "raftakka1_(hidden)")]
-    [InlineData("RequireTls=true", "", "RequireTls is on, but there is no TLS on Raft's port 127.0.0.1:")]
+    [InlineData("", "raft.secret = hunter2", "is not a secret")]
+    [InlineData("", "raft.secret = \"\"", "secret is empty")]
+    [InlineData("Secret=SECRET Tls:Revoked=ca.crl", "", "raft.tls.revoked has no effect: with a secret")]
     public async Task A_mistake_fails_the_start_by_name_before_anything_is_stored(
         string settings, string hocon, string mistake)
     {
@@ -78,17 +80,6 @@ public sealed class SecretSettingTests : IDisposable
         Assert.Contains(mistake, failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(_secret, $"{failure}", StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["data"]));
-    }
-
-    [Theory]
-    [InlineData("raft.secret = hunter2")]
-    [InlineData("raft.secret = \"\"")]
-    [InlineData("raft.secret { key = hunter2 }")]
-    public async Task An_applications_own_secret_at_the_top_level_only_warns(string hocon)
-    {
-        await using var node = await StartAsync("", hocon);
-
-        Assert.Matches("no TLS on Raft's port.*gives no secret from", await node.ReadLogAsync());
     }
 
     [Fact]
@@ -108,7 +99,7 @@ public sealed class SecretSettingTests : IDisposable
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = cluster }
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             akka.remote.dot-netty.tcp.transport-class = "RaftAkka.Tcp.TcpTransport, RaftAkka"
-            akka.raft-cluster { servers = "{{_address}}", require-tls = on }
+            akka.raft-cluster { servers = "{{_address}}" }
             akka.raft-cluster.data-directory = {{HoconPath.Quoted(_folder["data"])}}
             raft.secret = {{_secret}}
             """).WithFallback(PatientApplication.Journal).WithFallback(RaftCluster.DefaultConfiguration()));

@@ -6,7 +6,7 @@ namespace RaftAkka.Persistence.Tests.Tool;
 public sealed class CheckTests : IDisposable
 {
     private const string Node =
-        """raft { id = n1, data-directory = d, members = [{ id = n1, address = "h:1" }] }""";
+        """raft { id = n1, data-directory = d, members = [{ id = n1, address = "127.0.0.1:1" }] }""";
 
     private readonly string _file = Path.GetTempFileName();
 
@@ -27,7 +27,7 @@ public sealed class CheckTests : IDisposable
     [Fact]
     public async Task An_etcd_endpoint_is_refused_as_at_the_start()
     {
-        await File.WriteAllTextAsync(_file, $"{Node}\nraft.etcd.listen = \"h:2\"");
+        await File.WriteAllTextAsync(_file, $"{Node}\nraft.etcd.listen = \"127.0.0.1:2\"");
 
         await new JournalTool().FailsAsync(2, "needs the key-value store", "check", _file);
     }

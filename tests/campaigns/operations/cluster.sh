@@ -72,6 +72,7 @@ start() {
 raft {
   cluster-id = demo, id = n$1, join = $([ "$1" -gt 3 ] && echo on || echo off), data-directory = "$work/n$1"
   members = [ $(for n in 1 2 3 $([ "$1" -gt 3 ] && echo "$1"); do echo "{ id = n$n, address = \"$(address "$n")\" }"; done) ]
+  tls.enabled = off
   $settings
 }
 CONF

@@ -12,7 +12,12 @@ public static class WalletUse
     public static void AddCluster(IServiceCollection services)
     {
         services.AddAkka("bank", akka => akka
-            .WithRaftCluster("data", "bank{1..3}:4051")
+            .WithRaftCluster(cluster =>
+            {
+                cluster.DataDirectory = "data";
+                cluster.Servers.Add("bank{1..3}:4051");
+                cluster.SecretFile = "cluster.secret";
+            })
             .WithTypedValues(typeof(Wallet).Assembly));
         services.AddAggregate<Wallet>("wallet");
     }

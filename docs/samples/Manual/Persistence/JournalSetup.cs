@@ -13,6 +13,7 @@ public static class JournalSetup
 
     public static void OneOfThree(AkkaConfigurationBuilder akka, string id)
     {
+        akka.AddHocon("akka.persistence.journal.raft.secret-file = cluster.secret", HoconAddMode.Prepend);
         akka.WithRaftPersistence(journal =>
         {
             journal.DataDirectory = "data/journal";

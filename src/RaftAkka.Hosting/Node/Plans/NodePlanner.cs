@@ -148,7 +148,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
             _layers.Config, key => unset.GetValueOrDefault(key) ?? _layers.NameOf(key));
         var settings = table.Read(reader, usual, unset.ContainsValue);
         if (tune is not null) settings = tune(settings);
-        mistakes.AddRange([.. reader.Mistakes, .. table.Mistakes(settings, reader)]);
+        mistakes.AddRange([.. reader.Mistakes, .. table.Mistakes(settings, reader), .. _layers.LostSecrets]);
         return settings;
     }
 }

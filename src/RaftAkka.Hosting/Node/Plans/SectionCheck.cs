@@ -17,6 +17,8 @@ namespace RaftAkka.Hosting.Plans;
 internal sealed class SectionCheck(
     IConfigurationSection section, SectionValues found, IConfiguration? given = null) : Setup
 {
+    public string Path => section.Path;
+
     private string Owner => $"The section {section.Path}";
 
     /// <summary>

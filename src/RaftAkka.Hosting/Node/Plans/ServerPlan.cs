@@ -16,6 +16,9 @@ internal sealed record ServerPlan(
     /// <summary>Whether the application stops when the server fails.</summary>
     public bool StopsApplicationOnFailure { get; init; }
 
+    /// <summary>The section of .NET's configuration that it has read; null if there is none.</summary>
+    public string? Section { get; init; }
+
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
     public IEnumerable<string> Warnings => SourceWarnings.Concat(SettingWarnings.Of(Config, Settings));
 

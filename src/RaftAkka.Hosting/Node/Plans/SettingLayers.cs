@@ -15,8 +15,15 @@ internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
     public Config Config { get; } = sources.Aggregate(
         Config.Empty, (upper, lower) => lower.Config.IsEmpty ? upper : upper.WithFallback(lower.Config));
 
-    public IReadOnlyList<string> Warnings =>
-        [.. sources.SelectMany(source => source.Warnings), .. LostSecrets()];
+    public IReadOnlyList<string> Warnings => [.. sources.SelectMany(source => source.Warnings)];
+
+    /// <summary>The mistake of each secret whose optional variable is missing, unless TLS is on.</summary>
+    public IEnumerable<string> LostSecrets =>
+        from section in sources.Select(source => source.Section).OfType<HoconValue>()
+        from key in HoconTree.UnsetKeysOf(section).Intersect(SettingKeys.OfSecret)
+        where !TlsSettings.IsOn(Config)
+        select $"The variable in {InHocon(key)} is not set, so TLS would be off. Set it, or write "
+            + $"{key} = off before that line if you mean that.{HoconTree.Where(section)}";
 
     /// <summary>Reads single keys, and leaves unknown ones alone.</summary>
     public SettingReader Reader(List<string> mistakes) =>
@@ -41,16 +48,6 @@ internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
     public string HomeOf(string key) => IsSet(key) ? SourceOf(key)!.Home : "";
 
     private static string InHocon(string key) => $"{SettingKeys.Root}.{key}";
-
-    // Only a source's own section knows of its optional substitutions, and only all sources know of TLS.
-    private IEnumerable<string> LostSecrets() =>
-        from section in sources.Select(source => source.Section).OfType<HoconValue>()
-        from key in HoconTree.UnsetKeysOf(section).Intersect(SettingKeys.OfSecret)
-        where !TlsSettings.IsOn(Config)
-        select MessageText.Line(
-            $"TLS is off: the variable in {InHocon(key)} is not set. Set it, or write {key} = off before "
-            + "that line if you mean that. With ${NAME} in place of ${?NAME}, a missing variable stops the "
-            + "start." + HoconTree.Where(section));
 
     private SettingValues? SourceOf(string key) =>
         sources.FirstOrDefault(source => HoconTree.Find(source.Section, key) is not null);

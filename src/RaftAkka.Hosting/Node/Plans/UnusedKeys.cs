@@ -1,6 +1,7 @@
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Plans;
 
@@ -30,8 +31,10 @@ internal static class UnusedKeys
                 findings.Refuse(value, $"{name} has no effect: in quotes, it is one key. Remove the quotes.");
             else if (Spelling.IsSame(key, SettingKeys.Root) && HasSettings(value))
                 findings.Refuse(value, $"{name} has no effect. Write raft, in lower case.");
-            else if (key == "tls" && IsOnlyTls(value, root))
-                findings.Refuse(value, "tls is outside raft, so TLS would be off. Write raft.tls.");
+            else if (key == "tls" && IsOurTls(value, root))
+                findings.Refuse(value, "tls is outside raft, so it has no effect. Write raft.tls.");
+            else if (key is "authorities" or "revoked" && HoconTree.Find(root, "raft.tls") is not null)
+                findings.Refuse(value, $"{key} has no effect here. Write raft.tls.{key}.");
             else if (SettingKeys.OfSecret.Contains(key) && IsOnlySecret(value, root))
                 findings.Refuse(value, $"{key} is outside raft, so TLS would be off. Write raft.{key}.");
             else
@@ -47,8 +50,12 @@ internal static class UnusedKeys
         : HasSettings(value) ? "Did you mean raft?"
         : "Remove it, unless your application reads it.";
 
-    private static bool IsOnlyTls(HoconValue section, HoconValue root) =>
-        section.GetChildObject("authorities") is not null && HoconTree.Find(root, "raft.tls.enabled") is null;
+    // An application may have a section tls of its own, with keys such as enabled and certificate.
+    private static bool IsOurTls(HoconValue section, HoconValue root) =>
+        section.GetObject()?.Items.Keys is { } keys
+        && ((keys.Contains("authorities") && HoconTree.Find(root, "raft.tls.enabled") is null)
+            || (keys.All(TlsSettings.Keys.Contains)
+                && keys.Any(key => key is "revoked" or "access" or "clients")));
 
     private static bool IsOnlySecret(HoconValue value, HoconValue root) =>
         SecretMask.IsIn(HoconWriter.Write(value))

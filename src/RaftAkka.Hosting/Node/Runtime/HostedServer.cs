@@ -5,6 +5,7 @@ using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 
 namespace RaftAkka.Hosting.Runtime;
 
@@ -54,8 +55,13 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
         var owner = HostLogger.OwnerOf(Application, Loggers);
         var settings =
             Call is null ? Settings : NodePlan.OfService(Call, Settings, Services).WithSiblings(Settings);
+        var tls = Plan.Section is { } path
+            ? TlsRule.InSection(Plan.Config, path)
+            : TlsRule.InHocon(Plan.Config);
+        UnreadSecrets.Refuse(Services, Plan.Section, Plan.Config, tls.Cure);
         Group = new ServerStarter(settings, Plan.Config, () => Plan.Machine(Services), owner)
         {
+            Tls = tls,
             Warnings = Plan.Warnings,
             OnEvent = (_, message) => OnNodeEvent(message),
         }.Run();

@@ -5,6 +5,7 @@ using RaftAkka.Hosts;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 
@@ -24,6 +25,9 @@ internal sealed record ServerStarter(
     /// <summary>False for an embedded server, which no other process can reach.</summary>
     public bool HasPort { get; init; } = true;
 
+    /// <summary>What its ports need, in the words of its way of hosting.</summary>
+    public TlsRule Tls { get; init; } = TlsRule.InHocon(Config);
+
     /// <summary>Another group whose server the application starts on the same port.</summary>
     public GroupName? GroupBeside { get; init; }
 
@@ -40,11 +44,16 @@ internal sealed record ServerStarter(
     public Action<HostedGroup, object>? OnEvent { get; init; }
 
     /// <summary>Checks the certificates, finds or starts the host, and starts the server in it.</summary>
-    /// <exception cref="RaftConfigurationException">TLS cannot work with these settings.</exception>
+    /// <exception cref="RaftConfigurationException">TLS is missing, or cannot work.</exception>
     /// <exception cref="InvalidOperationException">The server cannot listen.</exception>
     public HostedGroup Run()
     {
-        if (HasPort) TlsCheck.Run(Config, Settings, DateTimeOffset.UtcNow);
+        if (HasPort)
+        {
+            TlsCheck.Run(Config, Settings, DateTimeOffset.UtcNow);
+            Tls.Require($"Raft server {Settings.Server}", OpenPort.OfServer(Settings, Config));
+        }
+
         var share = HasPort
             ? ServerHosts.AtAddress(Settings, Config, Owner, Logger)
             : ServerHosts.WithoutPort(Settings, Config, Owner);

@@ -7,6 +7,7 @@ using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Runtime;
@@ -41,7 +42,11 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         CheckSystemOnce();
         RequireFirstServer(settings.Group);
         ApplicationSystem.RequireAddressOf(application, settings);
-        TlsCheck.Run(application.Settings.Config, settings, application.Scheduler.Now);
+        var config = application.Settings.Config;
+        TlsCheck.Run(config, settings, application.Scheduler.Now);
+        var tls = TlsRule.InSharedSystem(config);
+        UnreadSecrets.Refuse(Services, own: null, config, tls.Cure);
+        tls.Require($"The actor system '{application.Name}'", RemotingPorts.OpenIn(application));
         var server = new HostedGroup(RaftHost.Of(application), application, settings, machine);
         _servers[settings.Group.Value] = server;
         runtime.Add(server);
@@ -66,10 +71,7 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
     {
         RequireFirstServer(plan.Settings.Group);
         LoggedSecrets.Report(application);
-        new ApplicationPorts(application, plan.Config, plan.Settings)
-        {
-            CureOfRaft = "Set Secret or Tls in the server's section of the configuration.",
-        }.Watch();
+        ApplicationPorts.Watch(application, plan.Config);
 
         var server = new HostedServer(() => plan, Services,
             () => Task.WhenAll(_beside.OfType<HostedClient>().Select(client => client.Stopped)))

@@ -34,7 +34,6 @@ builder.Services.AddAkka("shop", akka => akka
     .WithRaftCluster(builder.Configuration, "RaftCluster", options =>
     {
         options.UseRaftTransport ??= true;   // It is faster than Akka's, but excludes Akka's enable-ssl.
-        options.RequireTls ??= true;   // With Servers, it needs a Secret, or certificates for both ports.
 
         // Without a directory, this instance would only be a client of the others.
         if (options.DataDirectory is "") throw Mistake("RaftCluster:DataDirectory is missing.");

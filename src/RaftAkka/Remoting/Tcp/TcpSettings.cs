@@ -27,7 +27,14 @@ internal enum InboundMessages
 /// <summary>The settings in <c>akka.remote.dot-netty.tcp</c> that this transport uses.</summary>
 internal sealed record TcpSettings
 {
-    private const string Section = "akka.remote.dot-netty.tcp";
+    public const string Section = "akka.remote.dot-netty.tcp";
+
+    /// <summary>The line of HOCON that chooses this transport.</summary>
+    public const string OwnTransport = $"{Section}.transport-class = \"RaftAkka.Tcp.TcpTransport, RaftAkka\"";
+
+    /// <summary>The key with which the transport does not listen on a free port of 127.0.0.1.</summary>
+    public const string OnlyChosenPort = "only-chosen-port";
+
     private const int MinimumFrameBytesMax = 32_000;   // Akka's own minimum, for its own messages.
 
     // ip(7): .NET has no names for these constants.
@@ -47,7 +54,11 @@ internal sealed record TcpSettings
     public int? PublicPort { get; init; }
 
     /// <summary>False for a client whose address is only a name: a multicast address, which nobody can dial.</summary>
-    public bool Listens => PublicPort is null || !IPAddress.TryParse(PublicHostname, out var ip) || !ip.IsIPv6Multicast;
+    public bool Listens => !IsUnreachable
+        && (PublicPort is null || !IPAddress.TryParse(PublicHostname, out var ip) || !ip.IsIPv6Multicast);
+
+    /// <summary>Whether <see cref="OnlyChosenPort"/> keeps the port closed.</summary>
+    private bool IsUnreachable { get; init; }
 
     /// <summary>The maximum frame size in bytes.</summary>
     public required int FrameBytesMax { get; init; }
@@ -143,7 +154,9 @@ internal sealed record TcpSettings
         if (tcp.Find("inbound-messages") is not null) tcp.RequiredText("inbound-messages", "raft");
 
         var hostname = tcp.Text("hostname") ?? IPAddress.Any.ToString();
-        var publicPort = tcp.Count("public-port", 0);
+        var (port, publicPort) = (tcp.Count("port", 2552), tcp.Count("public-port", 0));
+        var isUnreachable = tcp.Boolean(OnlyChosenPort, false) && (hostname, port) is ("127.0.0.1", 0);
+        if (isUnreachable) publicPort = 1;   // Akka would take the port 0 for none.
         var frameBytesMax = tcp.Bytes("maximum-frame-size", 128_000);
         if (frameBytesMax < MinimumFrameBytesMax)
             tcp.Refuse("maximum-frame-size", $"is {frameBytesMax} bytes; the minimum is {MinimumFrameBytesMax}.");
@@ -151,7 +164,8 @@ internal sealed record TcpSettings
         return new TcpSettings
         {
             Hostname = hostname,
-            Port = tcp.Count("port", 2552),
+            Port = port,
+            IsUnreachable = isUnreachable,
             PublicHostname = tcp.Text("public-hostname") ?? hostname,
             PublicPort = publicPort > 0 ? publicPort : null,
             FrameBytesMax = frameBytesMax,

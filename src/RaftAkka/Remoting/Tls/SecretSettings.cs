@@ -64,26 +64,6 @@ internal static class SecretSettings
             HoconTree.Find(section, key) is var value && IsSet(value) ? value : null;
     }
 
-    /// <summary>
-    /// Whether one of the two settings has, or names a file with, a text that looks like a secret. Only that
-    /// proves them ours in a section that the application may use for a secret of its own.
-    /// </summary>
-    public static bool LooksOurs(HoconValue? section)
-    {
-        if (HoconTree.Find(section, SettingKeys.Secret) is { } text && SecretMask.IsIn(TextOf(text)))
-            return true;
-        if (HoconTree.Find(section, SettingKeys.SecretFile) is not { } file || !IsSet(file)) return false;
-        try
-        {
-            var path = TextOf(file);
-            return SecretMask.IsIn(path) || SecretMask.IsIn(ReadFile(path, SettingKeys.SecretFile, ""));
-        }
-        catch (RaftConfigurationException)
-        {
-            return false;   // The caller warns that TLS is off.
-        }
-    }
-
     /// <summary>Whether the value of one of the two settings is anything but off.</summary>
     public static bool IsSet(HoconValue? value) =>
         value is not null && !(Units.TryBoolean(value.GetString() ?? "", out var isOn) && !isOn);

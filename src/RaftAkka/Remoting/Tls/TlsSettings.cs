@@ -20,6 +20,7 @@ internal sealed record TlsSettings(
 {
     private const string Section = "raft.tls";
     private const string ClientsSection = "clients";
+    private const string Auto = "auto";
 
     /// <summary>The keys of the section.</summary>
     public static readonly IReadOnlyList<string> Keys =
@@ -27,6 +28,10 @@ internal sealed record TlsSettings(
             "enabled", "certificate", "key", "password", "authorities", "revoked", "check-host", "directory", "access", "key-policy",
             ClientsSection,
         ];
+
+    /// <summary>The keys that need <c>enabled</c>. etcd can use clients.certificate without it.</summary>
+    public static readonly IReadOnlyList<string> KeysOfFiles =
+        ["certificate", "key", "authorities", "revoked", "access", "clients.authorities", "clients.revoked"];
 
     private static readonly string[] KeysOfClients = ["certificate", "key", "password", "authorities", "revoked"];
 
@@ -68,7 +73,7 @@ internal sealed record TlsSettings(
         // An empty variable must not turn TLS off.
         if (tls.Find("enabled") is not null && tls.Text("enabled") is null)
             tls.Refuse("enabled", $"is empty. Expected {Units.OfBooleans}.");
-        var isOn = tls.Boolean("enabled", false);
+        var isOn = Enabled(tls) is true;
         var access = section?.IsObject() is true ? AccessRules.Read(section.ToConfig(), mistakes) : new([], null);
         var home = tls.Text("directory") ?? "";
         var settings = new TlsSettings("", null, null, [], [], tls.Boolean("check-host", true), access);
@@ -95,6 +100,14 @@ internal sealed record TlsSettings(
             settings = settings.WithFiles(tls, home);
             var forClients = settings.WithFiles(clients, home);
             if (forClients != settings) settings = settings with { Clients = forClients };
+        }
+        else if (UnusedKey(config) is { } unused && tls.IsValid("enabled"))
+        {
+            tls.Refuse(unused, secrets.Count > 0
+                ? "has no effect: with a secret, each holder makes its own certificate, and has all roles. "
+                    + "Remove the setting, or the secret."
+                : $"is set, but {Section}.enabled is not, so TLS would be off. Set it to on, or to off if "
+                    + "you mean that.");
         }
 
         RefuseWithoutEffect(clients);
@@ -124,29 +137,32 @@ internal sealed record TlsSettings(
 
     /// <summary>Whether a configuration turns TLS on, even if other settings of TLS are missing.</summary>
     public static bool IsOn(Config config) =>
-        SecretSettings.IsSet(config) || new SettingReader(SectionOf(config), Section, []).Boolean("enabled", false);
+        SecretSettings.IsSet(config) || Enabled(new(SectionOf(config), Section, [])) is true;
 
-    /// <summary>Warns of settings that have no effect, or that permit more than they seem to.</summary>
+    /// <summary>Whether the user has written <c>enabled = off</c>, which permits ports without TLS.</summary>
+    public static bool IsTurnedOff(Config config) => Enabled(new(SectionOf(config), Section, [])) is false;
+
+    /// <summary>One of <see cref="KeysOfFiles"/> that is set without <c>enabled</c>; or null.</summary>
+    public static string? UnusedKey(Config config)
+    {
+        var tls = new SettingReader(SectionOf(config), Section, []);
+        return Enabled(tls) is null ? KeysOfFiles.FirstOrDefault(tls.Has) : null;
+    }
+
+    /// <summary>Warns of settings that permit more than they seem to.</summary>
     public static IEnumerable<string> Warnings(Config config)
     {
         var tls = new SettingReader(SectionOf(config), Section, []);
-        if (SecretSettings.IsSet(config))
-        {
-            string[] ofFiles = [.. KeysOfClients, "access", .. KeysOfClients.Select(key => $"clients.{key}")];
-            if (ofFiles.FirstOrDefault(tls.Has) is { } unused)
-                yield return $"{tls.NameOf(unused)} has no effect: with a secret, each holder makes its own "
-                    + $"certificate, and has all roles. Remove the setting, or the secret.{tls.Where(unused)}";
-        }
-        else if (tls.Boolean("enabled", false))
-        {
-            foreach (var warning in AccessRules.Warnings(tls.Find("access"))) yield return warning;
-        }
-        else if (tls.Find("enabled") is null
-            && KeysOfClients.FirstOrDefault(key => tls.Texts(key).Count > 0) is { } set)
-        {
-            yield return $"TLS is off: {tls.NameOf(set)} is set, but {Section}.enabled is not. Set it to on, or "
-                + $"to off if you mean that.{tls.Where(set)}";
-        }
+        return Enabled(tls) is true ? AccessRules.Warnings(tls.Find("access")) : [];
+    }
+
+    // Null if the user has not decided, also after a mistake.
+    private static bool? Enabled(SettingReader tls)
+    {
+        if (tls.Text("enabled") is null or Auto) return null;
+
+        var isOn = tls.Boolean("enabled", false);
+        return tls.IsValid("enabled") ? isOn : null;
     }
 
     // GetConfig includes all fallbacks, but throws if the value is not a section.

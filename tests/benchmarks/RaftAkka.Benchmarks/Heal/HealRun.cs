@@ -48,8 +48,8 @@ internal static class HealRun
     private static async Task<IReadOnlyList<HealTimes>> RunAsync(
         NodeNetwork network, HealCase one, int runs, TimeSpan length, CancellationToken stop)
     {
-        using var nodes =
-            await NodeFleet.StartAsync(count: 3, places: new(NodeNetwork.HostOf, network.Enter));
+        using var nodes = await NodeFleet.StartAsync(
+            count: 3, settings: "tls.enabled = off", places: new(NodeNetwork.HostOf, network.Enter));
         await using var partition = new Partition(network, nodes);
         var times = new List<HealTimes>();
         for (var run = 1; run <= runs; run++)

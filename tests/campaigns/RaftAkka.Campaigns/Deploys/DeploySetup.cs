@@ -109,7 +109,7 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
         string[] servers = IsAlone
             ? []
             : ["--Servers", string.Join(',', Hosts.Take(Servers).Select(server => server.Cluster))];
-        string[] hocon = Hocon is null ? [] : ["--Hocon", Hocon];
+        string[] hocon = ["--Hocon", $"akka.raft-cluster.require-tls = off\n{Hocon}"];
         string[] additions = adds.Length == 0 ? [] : ["--Adds", string.Join(',', adds)];
         return
         [

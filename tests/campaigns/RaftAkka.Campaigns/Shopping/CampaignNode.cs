@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Akka.Hosting;
 using Akka.Persistence;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -36,6 +37,8 @@ internal sealed class CampaignNode(
         var builder = Host.CreateEmptyApplicationBuilder(null);
         ShopSetup.Add(builder.Services, directory, Servers, address: null);
         using var host = builder.Build();
+        host.Services.GetRequiredService<AkkaConfigurationBuilder>()
+            .AddHocon("akka.raft-cluster.require-tls = off", HoconAddMode.Prepend);
         await host.StartAsync();
 
         var system = host.Services.GetRequiredService<ActorSystem>();

@@ -1,0 +1,28 @@
+using Akka.Actor;
+using RaftAkka.Hosting.Runtime;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Settings;
+using RaftAkka.Tcp;
+
+namespace RaftAkka.Persistence.Connections;
+
+/// <summary>Checks, before a journal that is not embedded starts, what protects Raft's port.</summary>
+internal static class JournalPorts
+{
+    /// <returns>The plan, with the rule that its server's start applies.</returns>
+    /// <exception cref="RaftConfigurationException">A security setting would not apply.</exception>
+    public static GroupPlan Check(ActorSystem application, string plugin, GroupPlan plan)
+    {
+        var config = plan.Client.Config;
+        var rule = TlsRule.InHocon(config, plugin);
+        rule = rule with
+        {
+            Cure = TlsRule.UseSecret($"{plugin}.secret, or in Secret in the section of WithRaftPersistence"),
+            OptOut = $"{rule.OptOut} (in that section, Tls:Enabled=false)",
+        };
+        UnreadSecrets.Refuse(UnreadSecrets.ServicesOf(application), own: null, config, rule.Cure);
+        TopLevelTls.Check(application, config, plugin, rule with { OptOut = $"{plugin}.tls.enabled = off" });
+        ApplicationPorts.Watch(application, config);
+        return plan with { Tls = rule };
+    }
+}
