@@ -14,8 +14,6 @@ namespace RaftAkka.Cluster.Tests.Defaults;
 [Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class PortTests
 {
-    private static string Tomorrow => $"{DateTime.UtcNow.AddDays(1):yyyy-MM-dd}";
-
     [SkippableFact]
     public Task No_way_of_hosting_serves_a_stranger_unless_it_is_told_to() =>
         OwnNetwork.RunAsync(StartEachWayAsync);
@@ -44,7 +42,7 @@ public sealed class PortTests
     {
         await Within.Eventually("the earlier start has closed its ports", () => Listeners().Count == 0);
         await using var site = way.Serves
-            ? new Site { Hocon = $"{way.Path}.initialize-until = \"{Tomorrow}\"\n{hocon}" }
+            ? new Site { Hocon = $"{way.Path}.{Permit.Hocon}\n{hocon}" }
             : new Site { Environment = Environments.Development };
         try
         {

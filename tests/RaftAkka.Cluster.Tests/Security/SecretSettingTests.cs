@@ -99,7 +99,7 @@ public sealed class SecretSettingTests : IDisposable
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = cluster }
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             akka.remote.dot-netty.tcp.transport-class = "RaftAkka.Tcp.TcpTransport, RaftAkka"
-            akka.raft-cluster { servers = "{{_address}}" }
+            akka.raft-cluster { servers = "{{_address}}", {{Permit.Hocon}} }
             akka.raft-cluster.data-directory = {{HoconPath.Quoted(_folder["data"])}}
             raft.secret = {{_secret}}
             """).WithFallback(PatientApplication.Journal).WithFallback(RaftCluster.DefaultConfiguration()));

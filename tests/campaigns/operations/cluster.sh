@@ -66,13 +66,14 @@ ready() { local n; for n in "$@"; do eventually answers "$n" /health/ready; done
 raftakka() { "${client:-$RAFTAKKA}" "$@" --seed "$(address 1)" --seed "$(address 2)" --seed "$(address 3)"; }
 leader() { eventually raftakka status; sed -n 's/^leader n\([0-9]\).*/\1/p' "$work/last-command.log"; }
 
-# start N [EXECUTABLE]: n1 to n3 bootstrap the cluster, and n4 joins it.
+# start N [EXECUTABLE]: n1 to n3 bootstrap the cluster, and n4 joins it. Another executable may not know the permit.
 start() {
   cat >"$work/n$1.conf" <<CONF
 raft {
   cluster-id = demo, id = n$1, join = $([ "$1" -gt 3 ] && echo on || echo off), data-directory = "$work/n$1"
   members = [ $(for n in 1 2 3 $([ "$1" -gt 3 ] && echo "$1"); do echo "{ id = n$n, address = \"$(address "$n")\" }"; done) ]
   tls.enabled = off
+  $([ "${2:-$RAFTAKKA}" != "$RAFTAKKA" ] || echo "initialize-until = $(date --utc --date tomorrow +%F)")
   $settings
 }
 CONF

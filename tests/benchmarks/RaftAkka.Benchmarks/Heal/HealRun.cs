@@ -48,8 +48,9 @@ internal static class HealRun
     private static async Task<IReadOnlyList<HealTimes>> RunAsync(
         NodeNetwork network, HealCase one, int runs, TimeSpan length, CancellationToken stop)
     {
+        var settings = $"tls.enabled = off, {Permit.Hocon}";
         using var nodes = await NodeFleet.StartAsync(
-            count: 3, settings: "tls.enabled = off", places: new(NodeNetwork.HostOf, network.Enter));
+            count: 3, settings: settings, places: new(NodeNetwork.HostOf, network.Enter));
         await using var partition = new Partition(network, nodes);
         var times = new List<HealTimes>();
         for (var run = 1; run <= runs; run++)

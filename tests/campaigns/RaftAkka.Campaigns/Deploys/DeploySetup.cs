@@ -107,9 +107,13 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
             : HasData ? ["--Data", $"data-{copy}"]
             : [];
         string[] servers = IsAlone
-            ? []
+            ? ["--environment", "Development"]
             : ["--Servers", string.Join(',', Hosts.Take(Servers).Select(server => server.Cluster))];
-        string[] hocon = ["--Hocon", $"akka.raft-cluster.require-tls = off\n{Hocon}"];
+
+        // The upgrades from 0.8.0, which does not know the permit, have several servers on loopback.
+        var needsPermit = Hosts.Count == 1 || !Hosts[0].Cluster.StartsWith("127.", StringComparison.Ordinal);
+        var section = $"akka.raft-cluster {{ require-tls = off\n{(needsPermit ? Permit.Hocon : "")} }}";
+        string[] hocon = ["--Hocon", $"{section}\n{Hocon}"];
         string[] additions = adds.Length == 0 ? [] : ["--Adds", string.Join(',', adds)];
         return
         [

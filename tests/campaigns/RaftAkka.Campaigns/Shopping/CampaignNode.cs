@@ -7,6 +7,7 @@ using Akka.Persistence;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Testing;
 using Shop;
 
 namespace RaftAkka.Campaigns.Shopping;
@@ -38,7 +39,7 @@ internal sealed class CampaignNode(
         ShopSetup.Add(builder.Services, directory, Servers, address: null);
         using var host = builder.Build();
         host.Services.GetRequiredService<AkkaConfigurationBuilder>()
-            .AddHocon("akka.raft-cluster.require-tls = off", HoconAddMode.Prepend);
+            .AddHocon($"akka.raft-cluster {{ require-tls = off, {Permit.Hocon} }}", HoconAddMode.Prepend);
         await host.StartAsync();
 
         var system = host.Services.GetRequiredService<ActorSystem>();

@@ -7,6 +7,7 @@ import json
 import os
 import re
 import subprocess
+from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -100,6 +101,7 @@ class Servers:
         members = ", ".join(f'{{ id = n{n}, address = "{Network.peer_host(n)}:4051" }}' for n in SERVERS)
         (self._data / f"n{server}.conf").write_text(
             f"raft {{ cluster-id = grid, id = n{server}, data-directory = n{server}\n"
+            f"initialize-until = {date.today() + timedelta(days=2)}\n"
             f"tls.enabled = off, etcd.insecure = on, members = [{members}] }}\n")
         endpoint = f"{Network.client_host(server)}:2379"
         return [os.environ["RAFTAKKA"], "node", f"n{server}.conf", "--etcd", endpoint]

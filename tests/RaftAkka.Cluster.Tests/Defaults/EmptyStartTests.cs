@@ -1,0 +1,56 @@
+using Akka.Actor;
+using RaftAkka.Client;
+using RaftAkka.Persistence;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Cluster.Tests.Defaults;
+
+/// <summary>Each way of hosting in production, on an empty directory, at an address beyond loopback.</summary>
+[Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
+public sealed class EmptyStartTests
+{
+    private const string Waits = "waits, until init founds its cluster", Founds = "founds its cluster";
+
+    [SkippableFact]
+    public Task No_way_of_hosting_founds_a_cluster_unless_it_is_told_to() =>
+        OwnNetwork.RunAsync(StartEachWayAsync);
+
+    private static async Task StartEachWayAsync()
+    {
+        using var operators = ActorSystem.Create("operator", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+        var starts =
+            from way in Ways.All
+            where way.Serves && way.Name is not ("WithRaftCluster as a client" or "AddEtcdEndpoint")
+            from hasPermit in (bool[])[false, true]
+            select (way, hocon: hasPermit ? $"{way.Path}.{Permit.Hocon}" : "", expected: hasPermit ? Founds : Waits);
+
+        // The waits for an existing cluster overlap, because each start has an address of its own.
+        var outcomes = await Task.WhenAll(starts.Select(async (start, number) =>
+        {
+            await using var site = new Site(port: 5000 + number) { Hocon = $"{start.way.OptOut}\n{start.hocon}" };
+            await start.way.StartAsync(site);
+            return (start.way.Name, start.expected, actual: await OutcomeAsync(operators, start.way, site));
+        }));
+
+        Assert.All(outcomes, outcome => Assert.Equal(outcome.expected, outcome.actual));
+        await using var lone = new Site();
+        await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => Ways.Named("WithRaftCluster alone").StartAsync(lone));
+    }
+
+    private static async Task<string> OutcomeAsync(ActorSystem operators, Way way, Site site)
+    {
+        var cluster = way.Path == RaftPersistence.JournalPluginId ? "journal" : "shop";
+        await using var client = RaftClient.StartBeside(
+            operators, $"raft {{ cluster-id = {cluster}, servers = \"{site.Address}\" }}");
+        var advice = $" init --cluster {cluster} --seed {site.Address}'";
+        var status = await Within.Eventually(
+            $"{way.Name} has a leader, or advises init", () => client.StatusAsync(),
+            seen => seen.Leader is not null || seen.Servers.Any(server =>
+                server.Status?.Problems.Any(text => text.Contains(advice, StringComparison.Ordinal)) == true));
+        if (status.Leader is not null) return Founds;
+
+        return await new RaftAdminClient(client).InitAsync(timeout: Patience.Limit) ? Waits : "founds it late";
+    }
+}
