@@ -5,12 +5,16 @@ using Akka.Cluster.SBR;
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// Akka's Split Brain Resolver with <see cref="RemovalMargins"/>. Applications name this type in their HOCON.
+/// Akka's Split Brain Resolver with <see cref="RemovalMargins"/> and a <see cref="ResolverMailbox"/>.
+/// Applications name this type in their HOCON.
 /// </summary>
 internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cluster)
     : SplitBrainResolverProvider(system, cluster), IDowningProvider
 {
+    private readonly Akka.Cluster.Cluster _cluster = cluster;
     private readonly RemovalMargins _margins = new(system);
+
+    Props IDowningProvider.DowningActorProps => ResolverMailbox.Supervise(DowningActorProps, _cluster);
 
     TimeSpan IDowningProvider.DownRemovalMargin => _margins.OfCaller(DownRemovalMargin);
 }
