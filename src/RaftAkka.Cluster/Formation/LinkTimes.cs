@@ -56,6 +56,7 @@ internal static class LinkTimes
         settings.InjectTopLevelFallback($"""
             {Marker} = on
             akka.remote.retry-gate-closed-for = 500 ms
+            akka.remote.dot-netty.tcp.applied-adapters = [raft-lasting]
             {Detector}.acceptable-heartbeat-pause = {(long)PauseOf(config, provider).TotalMilliseconds} ms
             {(keepsInterval ? "" : $"{Detector}.heartbeat-interval = 1 s")}
             """);

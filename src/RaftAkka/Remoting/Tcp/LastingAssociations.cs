@@ -1,0 +1,100 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Remote.Transport;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Tcp;
+
+/// <summary>
+/// A transport adapter that keeps Akka's system messages, such as watches, reliable across a network fault.
+/// </summary>
+/// <remarks>
+/// <para>
+/// Both ends number their system messages. Akka.Remote keeps these numbers and the unconfirmed messages if an
+/// open connection breaks. But it drops them if a dial or a handshake fails, or if DotNetty reports a reset.
+/// The other end does not learn of that, so it discards new messages as duplicates, and then quarantines a
+/// healthy peer. This adapter shows Akka each such fault as an open connection that breaks.
+/// </para>
+/// <para>
+/// If the peer forgets its numbers after a fault, this end must forget them, too. So each handshake says that
+/// its sender keeps them, and the adapter changes nothing for a peer whose handshake does not.
+/// </para>
+/// </remarks>
+internal sealed class LastingAssociations : Transport
+{
+    /// <summary>Akka tries for this long to deliver a system message.</summary>
+    private const string OutageMaxKey = "akka.remote.initial-system-message-delivery-timeout";
+
+    private readonly Transport _inner;
+    private readonly LastingPeers _peers;
+    private readonly ILoggingAdapter _log;
+    private readonly ReadHandoffs _handoffs = new();
+    private Address _own = Address.AllSystems;
+
+    private LastingAssociations(Transport inner, ActorSystem system)
+    {
+        (_inner, System, Config) = (inner, system, inner.Config);
+        _log = Logging.GetLogger(system, typeof(LastingAssociations));
+        _peers = new LastingPeers(
+            system.Settings.Config.GetTimeSpan(OutageMaxKey), () => system.Scheduler.MonotonicClock);
+    }
+
+    public override string SchemeIdentifier => _inner.SchemeIdentifier;
+
+    public override long MaximumPayloadBytes => _inner.MaximumPayloadBytes;
+
+    public override bool IsResponsibleFor(Address remote) => _inner.IsResponsibleFor(remote);
+
+    public override Task<bool> Shutdown() => _inner.Shutdown();
+
+    public override Task<bool> ManagementCommand(object message) => _inner.ManagementCommand(message);
+
+    public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
+    {
+        (_own, var below) = await _inner.Listen().ConfigureAwait(false);
+        var above = new TaskCompletionSource<IAssociationEventListener>();
+        _ = ConnectAsync();
+        return (_own, above);
+
+        async Task ConnectAsync() =>
+            below.SetResult(new Listener(this, await above.Task.ConfigureAwait(false)));
+    }
+
+    public override async Task<AssociationHandle> Associate(Address remoteAddress)
+    {
+        var connection = _peers.HandshakeOf(remoteAddress) is { } known
+            ? new ResumedConnection(_own, remoteAddress, known, _inner, _peers) { Failed = OnDialFailed }
+            : await _inner.Associate(remoteAddress).ConfigureAwait(false);
+        return new LastingConnection(connection, isIncoming: false, _peers, _handoffs);
+    }
+
+    private static Address AsAkkas(Address address) => address.WithProtocol($"akka.{address.Protocol}");
+
+    // Akka no longer sees the cause, so it cannot report it.
+    private void OnDialFailed(Address peer, Exception cause, bool isFirst)
+    {
+        System.EventStream.Publish(new AssociationErrorEvent(
+            cause, AsAkkas(_own), AsAkkas(peer), inbound: false, LogLevel.WarningLevel));
+        if (isFirst)
+            _log.Warning(
+                LogId.TransportFailed, "The connection to {0} has closed, and a new one has failed: {1}. "
+                + "Akka keeps trying.", AsAkkas(peer), cause.Message.TrimEnd('.'));
+    }
+
+    /// <summary>Akka.Remote creates it, by its name in <c>akka.remote.adapters</c>.</summary>
+    internal sealed class Provider : ITransportAdapterProvider
+    {
+        public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
+            new LastingAssociations(wrappedTransport, system);
+    }
+
+    private sealed class Listener(LastingAssociations adapter, IAssociationEventListener akka)
+        : IAssociationEventListener
+    {
+        public void Notify(IAssociationEvent ev) => akka.Notify(ev is InboundAssociation accepted
+            ? new InboundAssociation(new LastingConnection(
+                accepted.Association, isIncoming: true, adapter._peers, adapter._handoffs))
+            : ev);
+    }
+}
