@@ -15,7 +15,7 @@ internal enum HomeState
     /// <summary>The connection to the home has closed.</summary>
     Closed,
 
-    /// <summary>The home runs, but Akka's coordinator cannot tell this instance where.</summary>
+    /// <summary>The home serves, but Akka's coordinator does not tell this instance where.</summary>
     Untold,
 }
 
@@ -48,6 +48,9 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // An instance gives its handlers 8 s to end before their shard moves.
     private const int MoveTicks = 180;
 
+    // Between its two homes, a moving shard runs nowhere. If that lasts longer, the move is interrupted.
+    private const int GapTicks = 24;
+
     // Any thread sets these. The next tick clears the first two, and the next probe clears the third.
     private bool _hasReply;
     private bool _hasProbeAnswer;
@@ -65,13 +68,18 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // Only the answer to a probe changes it, so it is constant outside Answering.
     private int _timeoutTicks = TimeoutTicksMin;
 
-    // The home's instance in Closed, its region in Untold, and null in every other state.
+    // The home's instance in Closed, its shard's actor in Untold, and null in every other state.
     private string? _address;
 
     // The open search, and whether the last one has found that Akka routes the shard to an instance.
     // In Answering, they are null and false.
     private Task<ShardHome?>? _search;
     private bool _isPlaced;
+
+    // The quiet ticks when a search last found a draining home, and whether the last one has found no home.
+    // In Answering, they are 0 and false.
+    private int _lastDraining;
+    private bool _hasNoHome;
 
     // Whether the last probe was sent while the shard was not placed. It is false in Answering.
     private bool _isProbeBuffered;
@@ -81,11 +89,12 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     /// <summary>Whether Akka's region does not reach the home, for any reason.</summary>
     public bool IsUnreachable => State is HomeState.Silent or HomeState.Closed or HomeState.Untold;
 
-    /// <summary>The home's own region while the state is Untold; otherwise null.</summary>
+    /// <summary>The shard's own actor while the state is Untold; otherwise null.</summary>
     public string? Detour => State == HomeState.Untold ? _address : null;
 
     /// <summary>Whether Akka may be moving the shard, while its old home still runs handlers.</summary>
-    public bool MayBeMoving => !_isPlaced && State != HomeState.Closed && _quietTicks < MoveTicks;
+    public bool MayBeMoving => !_isPlaced && State != HomeState.Closed && _quietTicks < MoveTicks
+        && !(_hasNoHome && _quietTicks - _lastDraining >= GapTicks);
 
     /// <summary>Whether a tick without calls would do nothing.</summary>
     public bool IsIdle => _quietTicks == 0 && !_needsProbe && _probeAge is null;
@@ -136,6 +145,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
         if (State is HomeState.Closed or HomeState.Untold || HasTimedOut) Probe();
         (State, _address) = (HomeState.Answering, null);
         (_quietTicks, _search, _isPlaced, _isProbeBuffered) = (0, null, false, false);
+        (_lastDraining, _hasNoHome) = (0, false);
     }
 
     private void BecomeSuspected() => (State, _address) = (HomeState.Suspected, null);
@@ -144,7 +154,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
 
     private void BecomeClosed(string instance) => (State, _address) = (HomeState.Closed, instance);
 
-    private void BecomeUntold(string region) => (State, _address) = (HomeState.Untold, region);
+    private void BecomeUntold(string actor) => (State, _address) = (HomeState.Untold, actor);
 
     // Returns whether the home has answered a call or a probe since the last tick.
     private bool TakeAnswers()
@@ -165,18 +175,22 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     private void TakeSearchResult(ShardHome? home)
     {
         _isPlaced = home is ConnectedHome or ClosedHome;
+        _hasNoHome = home is NoHome;
+        if (home is DrainingHome) _lastDraining = _quietTicks;
         switch (home)
         {
             case ClosedHome closed:
                 BecomeClosed(closed.Instance);
                 break;
             case UntoldHome untold:
-                BecomeUntold(untold.Region);
+                BecomeUntold(untold.Shard);
+                break;
+            case ConnectedHome or DrainingHome or NoHome when State == HomeState.Untold:
+                BecomeSuspected();
                 break;
 
             // A new process at the closed address opens a connection, but does not have the shard.
-            case ConnectedHome connected when State == HomeState.Untold
-                || (State == HomeState.Closed && connected.Instance != _address):
+            case ConnectedHome connected when State == HomeState.Closed && connected.Instance != _address:
                 BecomeSuspected();
                 break;
         }

@@ -11,9 +11,15 @@ internal sealed record ConnectedHome(string Instance) : ShardHome;
 /// <summary>The shard runs at no instance but one whose connection has closed.</summary>
 internal sealed record ClosedHome(string Instance) : ShardHome;
 
-/// <summary>The shard runs at another instance, but its coordinator cannot tell this one.</summary>
-/// <param name="Region">The path of that instance's region, which is used like a stand-in.</param>
-internal sealed record UntoldHome(string Region) : ShardHome;
+/// <summary>The shard serves, but its coordinator cannot tell where, or waits in vain to move it.</summary>
+/// <param name="Shard">The path of the shard's actor, which is used like a stand-in.</param>
+internal sealed record UntoldHome(string Shard) : ShardHome;
+
+/// <summary>The shard exists, but takes no requests. Its handlers may be ending before a move.</summary>
+internal sealed record DrainingHome : ShardHome;
+
+/// <summary>No instance that answers has the shard.</summary>
+internal sealed record NoHome : ShardHome;
 
 /// <summary>An instance that can stand in for a class's shards.</summary>
 /// <param name="Instance">The path of its stand-in.</param>
@@ -49,7 +55,7 @@ internal interface IShardNetwork
     /// </summary>
     void Probe(int shard);
 
-    /// <returns>Null if this instance knows no home, or is the home itself.</returns>
+    /// <returns>Null if this instance's region does not answer.</returns>
     Task<ShardHome?> FindHomeAsync(int shard);
 
     Task<IReadOnlyList<StandIn>> FindStandInsAsync(TimeSpan timeout);

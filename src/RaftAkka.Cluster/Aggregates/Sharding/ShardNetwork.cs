@@ -102,7 +102,7 @@ internal sealed class ShardNetwork : IShardNetwork
         if (!answer.IsCompletedSuccessfully) return null;
 
         var home = (await answer.ConfigureAwait(false)).ShardRegion;
-        if (home == _cluster.SelfAddress) return null;
+        if (home == _cluster.SelfAddress) return await ExamineAsync(shard, home).ConfigureAwait(false);
         if (!home.HasGlobalScope) return await SearchHomeAsync(shard).ConfigureAwait(false);
 
         return _instance.Closed.Contains(home) ? new ClosedHome($"{home}") : new ConnectedHome($"{home}");
@@ -145,21 +145,32 @@ internal sealed class ShardNetwork : IShardNetwork
     private static string NameOf(int shard) => shard.ToString(CultureInfo.InvariantCulture);
 
     // After a crash, the coordinator may be gone. And even if it runs, it places no shard until the crashed
-    // member is removed. So this asks the other instances.
+    // member is removed, or until an interrupted move has timed out. So this asks the instances.
     private async Task<ShardHome?> SearchHomeAsync(int shard)
     {
-        var hosts = Hosts;
-        if (hosts.Find(host => _instance.Closed.Contains(host.Address)) is not { } closed) return null;
-
-        var others = hosts.FindAll(host => !_instance.Closed.Contains(host.Address));
-        var path = $"{_region.Path}/{_shardNames[shard]}";
+        var closed = Hosts.Find(host => _instance.Closed.Contains(host.Address));
+        var others = _cluster.State.Members
+            .Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving)
+            .Where(member => _region.HasRole(member) && !_instance.Closed.Contains(member.Address)).ToList();
+        var path = PathOf(shard);
         var haveShard =
             await Task.WhenAll(others.Select(host => ActorsOf(host, AnswerTimeout).HasAsync(path)))
             .ConfigureAwait(false);
         if (Array.IndexOf(haveShard, true) is >= 0 and var at)
-            return new UntoldHome($"{others[at].Address}/system/{_region.Path}");
+            return await ExamineAsync(shard, others[at].Address).ConfigureAwait(false);
 
-        return Array.TrueForAll(haveShard, has => has is false) ? new ClosedHome($"{closed.Address}") : null;
+        return closed is not null && Array.TrueForAll(haveShard, has => has is false)
+            ? new ClosedHome($"{closed.Address}")
+            : new NoHome();
+    }
+
+    // Its own region no longer delivers to a shard whose move has begun. The shard does, until it drains.
+    private async Task<ShardHome> ExamineAsync(int shard, Address home)
+    {
+        var actor = $"{home}/system/{PathOf(shard)}";
+        Task answer = TargetOf(actor).Ask<AggregateReply>(new ShardProbe(shard), AnswerTimeout / 2);
+        await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return answer.IsCompletedSuccessfully ? new UntoldHome(actor) : new DrainingHome();
     }
 
     // The other instance may stop, too. Once this one leaves the cluster, its handlers have ended.
@@ -171,6 +182,8 @@ internal sealed class ShardNetwork : IShardNetwork
             if (await _entry.ChangeAsync().ConfigureAwait(false)) EntryChanged?.Invoke();
         }
     }
+
+    private string PathOf(int shard) => $"{_region.Path}/{_shardNames[shard]}";
 
     private MemberActors ActorsOf(Member member, TimeSpan timeout) =>
         new(_instance.System, member.Address, timeout);

@@ -104,6 +104,28 @@ public sealed class HomeWatchTests
     }
 
     [Fact]
+    public void A_move_is_interrupted_if_the_shard_runs_nowhere_for_over_a_second_after_its_drain()
+    {
+        _network.Home = new DrainingHome();
+        Assert.Equal((Silent, true), (After(ticks: 100), _watch.MayBeMoving));
+
+        _network.Home = new NoHome();
+        Assert.Equal((Silent, true), (After(ticks: 22), _watch.MayBeMoving));
+        Assert.Equal((Silent, false), (After(ticks: 1), _watch.MayBeMoving));
+    }
+
+    [Fact]
+    public void A_detour_ends_when_its_shard_begins_to_drain()
+    {
+        _network.Home = new UntoldHome("a/region");
+        Assert.Equal(Untold, After(ticks: 5));
+
+        _network.Home = new DrainingHome();
+
+        Assert.Equal((Silent, null, true), (After(ticks: 5), _watch.Detour, _watch.MayBeMoving));
+    }
+
+    [Fact]
     public void A_notice_finds_a_silent_home_without_any_call()
     {
         _watch.OnNotice();
