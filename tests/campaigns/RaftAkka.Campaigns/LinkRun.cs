@@ -23,7 +23,9 @@ internal static class LinkRun
         int[] chosen = numbers is []
             ? [.. Enumerable.Range(1, LinkFault.All.Count)]
             : [.. numbers.Select(int.Parse).Distinct()];
+        // The template has our transport, and the default is DotNetty.
         var setup = CounterRun.SetUp(network, Copies, seed).WithTemplateRuntime();
+        if (int.IsEvenInteger(seed)) setup = setup.WithVariables("AsTemplate=true");
         await using var campaign = new LinkCampaign(setup, network);
         var verdicts = new List<LinkVerdict[]>();
         try

@@ -37,6 +37,8 @@ internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAs
         CounterClients[] clients = [actors, aggregates];
         await PrepareAsync(cut);
         await AwaitWritesAsync(clients, counters);
+        var watches = new LinkWatches(_balancer, cut);
+        await watches.PrepareAsync();
 
         Say($"link-{number}: {cut}");
         using var stop = new CancellationTokenSource();
@@ -45,16 +47,20 @@ internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAs
         var load = Task.WhenAll(
             clients.Select(own => SendAsync(own, counters, new Random(random.Next()), stop.Token)));
         TimeSpan length;
-        string[] audit;
+        string[] audit, lost;
         try
         {
-            await (cut.Fault.Lasts ? EndureAsync(cut, clients, counters) : PassAsync(ShortLength));
+            await PassAsync(ShortLength / 2);
+            await watches.StopActorsAsync();
+            await (cut.Fault.Lasts ? EndureAsync(cut, clients, counters) : PassAsync(ShortLength / 2));
             cut.End(network);
             length = DeployClock.Now - began;
             Say($"  the link is back after {length.TotalSeconds:0.0} s");
             if (!cut.Fault.Lasts) await PassAsync(ExpiryTime);
             await AwaitReadyAsync();
             await AwaitWritesAsync(clients, counters);
+            lost = await watches.FindLostAsync(
+                [.. _copies.Running.Select(process => process.Copy)], _ended);
             await stop.CancelAsync();
             await load;
             audit = await new AggregateAudit(aggregates).RunAsync();
@@ -73,7 +79,7 @@ internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAs
         RestartEnded();
         int[] ended = [.. _ended];
         _ended.Clear();
-        return [VerdictOf(actors, []), VerdictOf(aggregates, audit)];
+        return [VerdictOf(actors, lost), VerdictOf(aggregates, audit)];
 
         LinkVerdict VerdictOf(CounterClients own, string[] audited)
         {

@@ -23,6 +23,12 @@ internal sealed record LinkCut(LinkFault Fault, int Sender, int Receiver, int Th
     public void Begin(NodeNetwork network)
     {
         Block(network, Sender, Receiver);
+        if (Fault.Damage is LinkDamage.DialsRefused or LinkDamage.DialsDropped)
+        {
+            network.FilterInput(Receiver, Sender, OfOpen(network, Sender, Receiver, NodeNetwork.Rejection));
+            network.FilterInput(Sender, Receiver, OfOpen(network, Receiver, Sender, NodeNetwork.Rejection));
+        }
+
         if (!Fault.IsOneWay) Block(network, Receiver, Sender);
     }
 
@@ -43,15 +49,20 @@ internal sealed record LinkCut(LinkFault Fault, int Sender, int Receiver, int Th
         {
             LinkDamage.Dropped => [$"{ports} -j DROP"],
             LinkDamage.Reset => [$"{ports} {NodeNetwork.Rejection}"],
-            _ =>
-            [
-                .. network.ConnectionsOf(to, from)
-                    .Where(open => !Fault.SparesRaft || (open.Own != RaftPort && open.Peers != RaftPort))
-                    .Select(open => $"--dport {open.Own} --sport {open.Peers} -j DROP"),
-            ],
+            LinkDamage.DialsRefused => [$"{ports} --syn -j REJECT --reject-with tcp-reset"],
+            LinkDamage.DialsDropped => [$"{ports} --syn -j DROP"],
+            _ => OfOpen(network, from, to, "-j DROP"),
         };
         if (rules is []) throw new InvalidOperationException($"Copies {from} and {to} have no connection.");
 
         network.FilterInput(to, from, rules);
     }
+
+    // A rule for each open connection.
+    private string[] OfOpen(NodeNetwork network, int from, int to, string action) =>
+    [
+        .. network.ConnectionsOf(to, from)
+            .Where(open => !Fault.SparesRaft || (open.Own != RaftPort && open.Peers != RaftPort))
+            .Select(open => $"--dport {open.Own} --sport {open.Peers} {action}"),
+    ];
 }

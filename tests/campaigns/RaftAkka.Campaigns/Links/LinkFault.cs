@@ -3,8 +3,11 @@ using static RaftAkka.Campaigns.Links.LinkEnd;
 
 namespace RaftAkka.Campaigns.Links;
 
-/// <summary>A silent link drops the packets of its open connections, and lets new ones pass.</summary>
-internal enum LinkDamage { Silent, Dropped, Reset }
+/// <summary>
+/// A silent link drops the packets of its open connections, and lets new ones pass. The last two reset the
+/// open connections, and then fail only the sender's dials.
+/// </summary>
+internal enum LinkDamage { Silent, Dropped, Reset, DialsRefused, DialsDropped }
 
 /// <summary>A fault in one direction affects the packets from the sender to the receiver.</summary>
 internal enum LinkEnd { Sender, Receiver, Third }
@@ -32,6 +35,10 @@ internal sealed record LinkFault(LinkDamage Damage, LinkEnd StoreLeader, LinkEnd
         new(Silent, Receiver, Receiver) { IsFromClient = true, Lasts = true },
         new(Dropped, Third, Receiver) { IsFromClient = true, Lasts = true },
         new(Reset, Receiver, Third) { IsFromClient = true, Lasts = true, SparesRaft = true },
+        new(DialsRefused, Third, Third) { IsOneWay = true, SparesRaft = true },
+        new(DialsRefused, Receiver, Sender) { IsOneWay = true },
+        new(DialsDropped, Sender, Receiver) { IsOneWay = true, SparesRaft = true },
+        new(DialsRefused, Third, Receiver) { IsOneWay = true, IsFromClient = true },
     ];
 
     public bool Lasts { get; private init; }

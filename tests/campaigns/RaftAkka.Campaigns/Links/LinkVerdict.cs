@@ -8,7 +8,7 @@ namespace RaftAkka.Campaigns.Links;
 /// <param name="Length">The time until the link was back.</param>
 /// <param name="Ended">The copy of each process that has ended.</param>
 /// <param name="Requests">All requests, each with its time since the fault began.</param>
-/// <param name="Violations">One for each counter with a wrong history.</param>
+/// <param name="Violations">One for each counter with a wrong history, and for each lost watch.</param>
 internal sealed record LinkVerdict(
     CounterKind Kind, LinkCut Cut, TimeSpan Length, int[] Ended, CounterRequest[] Requests,
     string[] Violations)

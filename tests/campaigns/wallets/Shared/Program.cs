@@ -81,6 +81,7 @@ app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.Qu
     .Select(stored => (Deposited)stored.Event)
     .RunWith(Sink.Seq<Deposited>(), system.Materializer()));
 if (hasCounters) app.MapCounters(backend);
+if (hasCounters) app.MapWatches();
 if (hasAggregates) app.MapAggregates(backend);
 if (adds.Contains("couriers")) app.MapCouriers();
 if (adds.Contains("awaiting")) app.MapCounter<AwaitingCounter>("awaiting", AwaitingCounter.Name, backend);
