@@ -98,7 +98,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var backend = new Backend(system, server, options, log);
         var connections = new EtcdConnections(secured, backend.Memory, warnings);
         var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
-        var auth = new AuthService(ofCluster is null ? null : access ?? ofCluster.Access, warnings);
+        var auth = new AuthService(warnings);
         var warmUp = new WarmUp();
         var web = Build(backend, cluster, auth, host => host
             .ConfigureKestrel(kestrel => connections.Configure(kestrel, addresses, warmUp))

@@ -15,7 +15,7 @@ namespace RaftAkka.KeyValue;
 /// cref="KeyValueLimits"/>, get a result that says so.
 /// </summary>
 public sealed partial class KeyValueMachine
-    : IStateMachine, IManagedState, ITimedMachine, IStateDigest, IBuiltInMachine
+    : IStateMachine, IManagedState, ITimedMachine, IStateDigest, IBuiltInMachine, IGuardedMachine
 {
     // After this many leases and keys, the other overdue leases wait for the next tick, so that requests run in between.
     private const int ExpiredPerTickMax = 10_000;
@@ -39,6 +39,10 @@ public sealed partial class KeyValueMachine
     StateKind IBuiltInMachine.Kind => StateKind.Store;
 
     bool IBuiltInMachine.HasSkippedCommand => _hasSkippedCommand;
+
+    IKeyPolicy IGuardedMachine.Policy => KeyValuePolicy.Instance;
+
+    bool IGuardedMachine.RequiresLogin => _state.Records.RequiresLogin;
 
     long IManagedState.PlannedMemoryLimit { get; set; }
 

@@ -4,12 +4,13 @@ using RaftAkka.Protocol;
 namespace RaftAkka.KeyValue;
 
 /// <summary>
-/// Knows the keys that requests to a <see cref="KeyValueMachine"/> access, and which commands are for administrators. Set it as
-/// <c>raft.tls.key-policy</c> to limit clients to keys with certain prefixes, and changes of the store's settings to
-/// administrators; <c>raftakka node</c> does so.
+/// Knows the keys that requests to a <see cref="KeyValueMachine"/> access, and which commands are for administrators. That machine
+/// brings it along. Only a state machine of your own around the store needs it as <c>raft.tls.key-policy</c>.
 /// </summary>
 public sealed class KeyValuePolicy : IKeyPolicy
 {
+    internal static KeyValuePolicy Instance { get; } = new();
+
     /// <inheritdoc/>
     public bool IsWithin(ReadOnlySpan<byte> request, ReadOnlySpan<byte> prefix) => IsWithinAny(request, [prefix.ToArray()]);
 

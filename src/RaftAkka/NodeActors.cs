@@ -47,7 +47,12 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
     {
         var store = Snapshots;
         var memory = _memory = new GroupMemory(settings, parts.Memory) { Capacity = parts.Capacity };
-        var features = _features = new(() => memory.ClaimWith(new(group.Machine = parts.Machine())));
+        var features = _features = new(() =>
+        {
+            var made = new MachineFeatures(group.Machine = parts.Machine());
+            if (made.Guard is not null) group.Guard = made.Guard;
+            return memory.ClaimWith(made);
+        });
         store.State = new StateStorage(() => features.Value.Disk is { } disk ? parts.Engine(disk) : null);
         var log = Start(parts.Log, "log");
         var writer = Start(SnapshotWriter.Props(store), "snapshots");

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -66,12 +67,13 @@ public class EndpointCluster : IAsyncLifetime
         {
             Certificates.CreateAuthority("tests", TimeSpan.FromDays(100));
             Certificates.Issue("server", ["127.0.0.1"], TimeSpan.FromDays(100));
+            Revoke();
         }
 
         await File.WriteAllTextAsync(Path.Combine(_directory, "raft.conf"), Rules is null ? "raft {}" : $$"""
             raft.tls {
               enabled = on, certificate = "server.pem", key = "server.key", authorities = ["ca.pem"]
-              key-policy = "RaftAkka.KeyValue.KeyValuePolicy, RaftAkka.KeyValue"
+              revoked = revoked.pem
               access = [{ names = ["CN=server"], roles = [peer] }, {{Rules}}]
             }
             """);
@@ -87,6 +89,23 @@ public class EndpointCluster : IAsyncLifetime
     }
 
     internal string AddressOf(int server) => $"127.0.0.1:{_ports[_hosts.Length + server]}";
+
+    internal string NativeAddressOf(int server) => $"127.0.0.1:{_ports[server]}";
+
+    /// <summary>Replaces the revocation list.</summary>
+    internal void Revoke(params string[] names)
+    {
+        using var authority = X509Certificate2.CreateFromPemFile(PathOf("ca.pem"), PathOf("ca.key"));
+        var list = new CertificateRevocationListBuilder();
+        foreach (var name in names)
+        {
+            using var revoked = X509CertificateLoader.LoadCertificateFromFile(PathOf($"{name}.pem"));
+            list.AddEntry(revoked);
+        }
+
+        var encoded = list.Build(authority, 1, authority.NotAfter, HashAlgorithmName.SHA256);
+        File.WriteAllText(PathOf("revoked.pem"), PemEncoding.WriteString("X509 CRL", encoded));
+    }
 
     internal string PathOf(string file) => Path.Combine(_directory, file);
 

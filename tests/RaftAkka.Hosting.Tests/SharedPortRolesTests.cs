@@ -37,6 +37,8 @@ public sealed class SharedPortRolesTests : HostedApplication
         await Assert.ThrowsAsync<NotPermittedException>(() => new KeyValueClient(orders).GetAsync("theirs"));
         await Assert.ThrowsAsync<NotPermittedException>(
             () => new KeyValueClient(stock).PutAsync("mine/key", "1"));
+        await Assert.ThrowsAsync<NotPermittedException>(
+            () => new KeyValueClient(orders).ConfigureAsync(new() { StoreBytesMax = 1 << 20 }));
         var backup =
             await Assert.ThrowsAnyAsync<Exception>(() => orders.BackupAsync(Address, PathOf("backup")));
         Assert.Contains("needs the role admin", backup.Message, StringComparison.Ordinal);
@@ -118,7 +120,6 @@ public sealed class SharedPortRolesTests : HostedApplication
     {
         File.WriteAllText(PathOf($"{group}.conf"), $$"""
             {{Tls("own.pem")}}
-            raft.tls.key-policy = "RaftAkka.KeyValue.KeyValuePolicy, RaftAkka.KeyValue"
             raft.tls.access = [{ names = ["CN=n1"], {{rule}} }]
             """);
         services.AddRaft(group, options =>

@@ -184,21 +184,28 @@ public sealed class CheckVerbTests : IDisposable
 
     [Theory]
     [InlineData("keys = ${?NO_SUCH_PREFIX}", true)]
+    [InlineData("keys = [\"tenants/\"${?NO_SUCH_TENANT}]", true)]
+    [InlineData("keys = [${tenant}\"/\"]", true)]
+    [InlineData("names = [\"CN=\"${?NO_SUCH_TEAM}\"*\"]", true)]
+    [InlineData("names = [\"CN=orders\"${?NO_SUCH_SUFFIX}]", false)]
+    [InlineData("keys = [a, ${?NO_SUCH_PREFIX}]", false)]
+    [InlineData("keys = a, keys = ${?NO_SUCH_PREFIX}", false)]
     [InlineData("keys = ${?prefix}", false)]
     [InlineData("", false)]
-    public void A_rule_that_has_lost_its_keys_with_a_variable_causes_a_warning(string keys, bool warns)
+    public void A_rule_that_a_missing_variable_widens_is_refused(string fields, bool isRefused)
     {
         new Calling().With("cert", "ca", "--dir", _folder);
         new Calling().With("cert", "node", "n1", "::1", "--dir", _folder);
+        var names = fields.StartsWith("names", StringComparison.Ordinal) ? "" : "names = \"CN=orders\",";
 
         var called = Check($$"""
-            prefix = "orders/"
+            prefix = "orders/", tenant = "tenants/"${?NO_SUCH_TENANT}
             raft.tls { enabled = on, certificate = n1.pem, key = n1.key, authorities = [ca.pem] }
-            raft.tls.access = [{ names = ["CN=orders"], roles = [read], {{keys}} }]
+            raft.tls.access = [{ {{names}} roles = [read], {{fields}} }]
             """);
 
-        Assert.Equal(0, called.Status);
-        Assert.Equal(warns, called.Error.Contains("rule 1, permits all keys", StringComparison.Ordinal));
+        Assert.Equal(isRefused, called.Status != 0);
+        Assert.Equal(isRefused, called.Error.Contains("lacks a variable", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Storage;
 using Role = RaftAkka.Etcd.Proto.Accounts.Types.Role;
 using User = RaftAkka.Etcd.Proto.Accounts.Types.User;
 
@@ -11,7 +12,7 @@ namespace RaftAkka.Etcd.Auth;
 /// <summary>etcd's rules for changes of users and roles. A new password ends the user's tokens.</summary>
 internal static class AccountChanges
 {
-    public const string RecordName = "auth";
+    public const string RecordName = RecordTable.AccountsName;
 
     // A token holds the name, and must fit into an HTTP header.
     public const int NameLengthMax = 512;

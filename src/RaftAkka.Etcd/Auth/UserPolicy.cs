@@ -14,7 +14,7 @@ namespace RaftAkka.Etcd.Auth;
 /// </summary>
 internal sealed class UserPolicy(IReadOnlyList<Permission> permissions) : IKeyPolicy
 {
-    private static readonly KeyValuePolicy Store = new();
+    private static readonly KeyValuePolicy Store = KeyValuePolicy.Instance;
 
     private readonly List<KeyRange> _readable = Merge(permissions, except: PermissionType.Write);
 

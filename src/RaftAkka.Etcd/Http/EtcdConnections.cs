@@ -13,6 +13,7 @@ using RaftAkka.Access;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Inbound;
+using RaftAkka.KeyValue;
 using RaftAkka.Memory;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
@@ -122,7 +123,7 @@ internal sealed class EtcdConnections(
         connection.Features.Set(new MemoryBudget(() => LoginBytes));
         connection.Features.Set(new CallOrigin(HostOf(connection))
         {
-            Grant = rules?.GrantOf(certificate!),
+            Grant = rules?.GrantOf(certificate!).At(() => KeyValuePolicy.Instance),
             CommonName = rules is null ? null : CallOrigin.CommonNameOf(certificate!),
         });
         return next(connection);

@@ -8,9 +8,8 @@ using RaftAkka.Inbound;
 namespace RaftAkka.Etcd.Services;
 
 /// <summary>The service <c>etcdserverpb.Auth</c>. Its calls begin with current accounts.</summary>
-/// <param name="rules">The rules for native clients; null without TLS.</param>
 /// <param name="warnings">The log for wrong passwords.</param>
-internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
+internal sealed class AuthService(RemoteWarnings warnings)
 {
     private readonly Passwords _passwords = new(() => Task.Delay(Passwords.Penalty));
 
@@ -164,11 +163,6 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
             var (before, all) = (AccountChanges.Parse(record), AccountChanges.Parse(record));
             change(all);
             if (all.Equals(before)) return record;
-            if (rules is { LimitsWriters: false })
-                throw EtcdErrors.Of(
-                    Grpc.Core.StatusCode.FailedPrecondition,
-                    "raftakka: without raft.tls.key-policy, native clients with the role write could change "
-                    + "users. Nothing was changed. Set it on all servers.");
 
             all.Revision++;
             return all.ToByteArray();

@@ -22,10 +22,16 @@ internal sealed record RecordTable(long Version, ImmutableSortedDictionary<strin
     public const int ValueBytesMax = 512 * 1024;
     public const int BytesMax = 2 * ValueBytesMax;
 
+    /// <summary>The name of the record with the users, an <c>Accounts</c> of the endpoints' schema.</summary>
+    public const string AccountsName = "auth";
+
     private const int RecordHeadBytes = 13;
 
     public static readonly RecordTable Empty =
         new(0, ImmutableSortedDictionary.Create<string, StoredRecord>(StringComparer.Ordinal));
+
+    /// <summary>Whether authentication is on. That flag is field 1, which protobuf writes first.</summary>
+    public bool RequiresLogin => Find(AccountsName) is { Value: [0x08, 1, ..] };
 
     public bool IsWithinLimits =>
         Records.Sum(one => (long)RecordHeadBytes + one.Key.Length + one.Value.Value.Length) <= BytesMax

@@ -32,7 +32,7 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
         if (_values++ > HoconLimits.ValuesMax) throw TooLarge(value);
 
         Spend(SizeOf(value), value);
-        if (value is TextSyntax text) return HoconTree.FromText(text.Text, text.Origin);
+        if (value is TextSyntax text) return HoconTree.FromText(text.Text, text.Origin, text.LacksPart);
         if (value is ListSyntax list)
             return HoconTree.FromItems(
                 list.Items.Select(Evaluate).OfType<HoconSyntax>().Select(item => Expand(item, depth + 1)),
@@ -129,10 +129,16 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
         if (parts.Count == 0) return null;
 
         Spend(parts.Sum(SizeOf), whole);
-        if (parts is [var only and not TextSyntax { IsSpace: true }]) return only;
+        var lacksPart =
+            parts.Count < whole.Parts.Count || parts.Any(part => part is TextSyntax { LacksPart: true });
+        if (parts is [var only and not TextSyntax { IsSpace: true }])
+            return only is TextSyntax text ? text with { LacksPart = lacksPart } : only;
         if (parts.All(part => part is TextSyntax))
             return new TextSyntax(
-                whole.Origin, string.Concat(parts.Cast<TextSyntax>().Select(part => part.Text ?? "null")));
+                whole.Origin, string.Concat(parts.Cast<TextSyntax>().Select(part => part.Text ?? "null")))
+            {
+                LacksPart = lacksPart,
+            };
 
         parts.RemoveAll(part => part is TextSyntax { IsSpace: true });
         if (parts.All(part => part is Layers)) return Merge([.. parts.Cast<Layers>()]);

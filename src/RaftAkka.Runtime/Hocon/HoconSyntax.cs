@@ -12,6 +12,9 @@ internal sealed record TextSyntax(HoconOrigin Origin, string? Text) : HoconSynta
 {
     /// <summary>Whether this is unquoted white space, which only counts between texts.</summary>
     public bool IsSpace { get; init; }
+
+    /// <summary>Whether an optional substitution in it had no value.</summary>
+    public bool LacksPart { get; init; }
 }
 
 internal sealed record ListSyntax(HoconOrigin Origin, IReadOnlyList<HoconSyntax> Items) : HoconSyntax(Origin);

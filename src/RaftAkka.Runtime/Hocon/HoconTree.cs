@@ -8,8 +8,17 @@ internal static class HoconTree
     /// <summary>
     /// A text. Only <see cref="ExactText"/> returns a secret in it, so that Akka prints and logs none.
     /// </summary>
-    public static HoconValue FromText(string? text, HoconOrigin? origin = null) =>
-        Holding(new LocatedText { Value = SecretMask.Apply(text ?? "null"), Exact = text, Origin = origin });
+    public static HoconValue FromText(string? text, HoconOrigin? origin = null, bool lacksPart = false) =>
+        Holding(new LocatedText
+        {
+            Value = SecretMask.Apply(text ?? "null"),
+            Exact = text,
+            Origin = origin,
+            LacksPart = lacksPart,
+        });
+
+    /// <summary>Whether a text was joined with an optional substitution that has no value.</summary>
+    public static bool LacksPart(HoconValue value) => value.Values is [LocatedText { LacksPart: true }];
 
     public static HoconValue FromItems(IEnumerable<HoconValue> items, HoconOrigin? origin = null)
     {
@@ -74,6 +83,8 @@ internal static class HoconTree
     private sealed class LocatedText : HoconLiteral
     {
         public string? Exact { get; init; }
+
+        public bool LacksPart { get; init; }
 
         public HoconOrigin? Origin { get; init; }
     }

@@ -6,7 +6,6 @@ using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
-using RaftAkka.KeyValue;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
@@ -33,9 +32,6 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, LogLev
         ("akka.loggers", "A node logs to standard error"),
         ("akka.stdout-loglevel", "A node logs to standard error; --log-level or akka.loglevel sets the level"),
     ];
-
-    private static readonly Config KeysOfStore = ConfigurationFactory.ParseString(
-        $"raft.tls.key-policy = \"{typeof(KeyValuePolicy).FullName}, {typeof(KeyValuePolicy).Assembly.GetName().Name}\"");
 
     /// <summary>The options of the etcd endpoint; null if the server has none.</summary>
     public EtcdOptions? Etcd { get; init; }
@@ -65,7 +61,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, LogLev
                 .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config),
                 .. AkkaRefusals.DispatcherMistakes(file.Config)]);
         var config = ConfigurationFactory.ParseString(ServerHosts.AnswersOnTheirConnections)
-            .WithFallback(file.Config).WithFallback(KeysOfStore);
+            .WithFallback(file.Config);
         var tls = TlsSettings.From(config);
         var settings = file.AsWritten(arguments.Id, arguments.Data);
         var discovers = settings.Servers.Count > 0;

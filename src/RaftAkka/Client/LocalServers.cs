@@ -39,8 +39,8 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
 
         own.Dials.Clear(Address.Parse($"akka.tcp://{settings.ServerSystem}@{address}"));
         var certificate = own.Certificates.Own;
-        var grant =
-            certificate is null ? null : host.Groups[settings.Group.Value].Access?.GrantOf(certificate);
+        var group = host.Groups[settings.Group.Value];
+        var grant = certificate is null ? null : group.Access?.GrantOf(certificate).At(group.Policy);
         if (certificate is not null && grant is null) return ActorRefs.Nobody;   // The server is starting.
 
         var identity = grant?.Certificate ?? Addresses.HostOf(address);

@@ -43,6 +43,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IGrowingMachine? Growing { get; } = Find<IGrowingMachine>(machine);
 
+    public IGuardedMachine? Guard { get; } = Find<IGuardedMachine>(machine);
+
     public StateKind Kind { get; } = Find<IBuiltInMachine>(machine)?.Kind ?? StateKind.Application;
 
     public bool HasSkippedCommand => Find<IBuiltInMachine>(Machine)?.HasSkippedCommand == true;

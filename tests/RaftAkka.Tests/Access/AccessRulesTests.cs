@@ -90,10 +90,9 @@ public sealed class AccessRulesTests
     }
 
     [Theory]
-    [InlineData("", "raft.tls.access limits keys, but raft.tls.key-policy is not set")]
     [InlineData("key-policy = \"System.String\"", "raft.tls.key-policy: System.String ")]
     [InlineData("key-policy = \"No.Such, Thing\"", "raft.tls.key-policy: No.Such, Thing cannot be created")]
-    public void Keys_need_a_policy(string policy, string problem)
+    public void A_policy_must_be_one(string policy, string problem)
     {
         var mistakes = new List<string>();
 
@@ -101,6 +100,31 @@ public sealed class AccessRulesTests
             ConfigurationFactory.ParseString($$"""access = [{ names = "CN=a", roles = read, keys = "a/" }], {{policy}}"""), mistakes);
 
         Assert.Contains(mistakes, mistake => mistake.Contains(problem, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Keys_need_a_policy_from_the_settings_or_from_the_machine()
+    {
+        var rules = AccessRules.Read(
+            ConfigurationFactory.ParseString("""access = [{ names = "CN=a", roles = read, keys = "a/" }]"""), []);
+
+        rules.RequirePolicy(machineHasPolicy: () => true);
+        var refusal = Assert.Throws<RaftAkka.Settings.RaftConfigurationException>(() => rules.RequirePolicy(() => false));
+
+        Assert.Contains("limits keys, but raft.tls.key-policy is not set", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, Needs(Need.RealTime)]
+    [InlineData("roles = [read, write], keys = [a]", true)]
+    [InlineData("roles = [read, write, admin]", true)]
+    [InlineData("roles = [read, write], keys = [abc]", false)]
+    [InlineData("roles = [read]", false)]
+    public void A_grant_includes_another_if_it_has_its_roles_for_its_keys(string rule, bool includes)
+    {
+        using var certificate = Certificate();
+        Grant Of(string fields) => Rules($$"""{ names = "CN=orders", {{fields}} }""").GrantOf(certificate);
+
+        Assert.Equal(includes, Of(rule).Includes(Of("roles = [read, write], keys = [ab]")));
     }
 
     private static AccessRules Rules(string rules)

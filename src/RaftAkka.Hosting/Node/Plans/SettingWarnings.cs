@@ -14,8 +14,7 @@ internal static class SettingWarnings
     /// <param name="config">The HOCON of all sources.</param>
     /// <param name="server">The settings of the server; null for a client.</param>
     public static IEnumerable<string> Of(Config config, RaftNodeSettings? server = null) =>
-        TlsSettings.Warnings(config).Concat(server is null ? [] : OfServer(config, server))
-            .Select(MessageText.Line);
+        server is null ? [] : OfServer(config, server).Select(MessageText.Line);
 
     public static void Log(ActorSystem system, IEnumerable<string> warnings)
     {

@@ -2,10 +2,12 @@ using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosts;
+using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Hosting.Systems;
@@ -38,6 +40,8 @@ internal sealed class HostedGroup : IRaftServer
         Action<HostedGroup, object>? onEvent = null, HostShare? share = null)
     {
         (_host, Settings, Share) = (host, settings, share);
+        (host.Groups[settings.Group.Value].Access ?? TlsSettings.From(System.Settings.Config)?.Access)
+            ?.RequirePolicy(() => new MachineFeatures(machine()).Guard is not null);
         Health = new GroupHealth(host, settings.Group)
         {
             Name = $"The Raft server in {settings.DataDirectory}",

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Protocol;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Access;
 
@@ -29,13 +30,28 @@ internal sealed class AccessRules
     public static AccessRules Administrators { get; } =
         new([new(["*"], Roles.Peer | Roles.Client, Keys: [])], policy: null);
 
-    public bool IsEmpty => _rules.Count == 0;
+    public bool IsEmpty => _rules.Count == 0 && Incomplete.Count == 0;
 
     /// <summary>Whether any certificate can have a role.</summary>
     public bool Give(Roles role) => _rules.Any(rule => rule.Roles.HasFlag(role));
 
-    /// <summary>Whether no certificate can send the commands of administrators with the role write.</summary>
-    public bool LimitsWriters => _policy is not null || !Give(Roles.Write) || this == Administrators;
+    /// <summary>
+    /// A mistake for each rule that a missing variable would widen. Such a rule permits nothing. Only a
+    /// server refuses to start, because its clients may read the same file without those variables.
+    /// </summary>
+    public IReadOnlyList<string> Incomplete { get; private init; } = [];
+
+    /// <summary>Checks that a server can enforce the keys of the rules.</summary>
+    /// <param name="machineHasPolicy">Whether its state machine brings a policy.</param>
+    /// <exception cref="RaftConfigurationException">It cannot.</exception>
+    public void RequirePolicy(Func<bool> machineHasPolicy)
+    {
+        if (_policy is null && _rules.Any(rule => rule.Keys.Count > 0) && !machineHasPolicy())
+            throw new RaftConfigurationException("raft.tls", [
+                $"{Key} limits keys, but {PolicyKey} is not set. Set it to the class that knows the keys of the state "
+                + "machine's requests, or remove keys from the rules.",
+            ]);
+    }
 
     /// <summary>What the owner of a certificate may do.</summary>
     public Grant GrantOf(X509Certificate2 certificate)
@@ -59,24 +75,30 @@ internal sealed class AccessRules
             return new AccessRules([], null);
         }
 
-        var rules = value.GetArray()
-            .Select((item, at) => ReadRule(item, $"{Key}, rule {at + 1}{HoconTree.Where(item)},", mistakes)).OfType<AccessRule>();
-        var read = new AccessRules([.. rules], ReadPolicy(tls.GetString("key-policy", ""), mistakes));
-        if (read._policy is null && read._rules.Any(rule => rule.Keys.Count > 0))
-            mistakes.Add(
-                $"{Key} limits keys, but {PolicyKey} is not set. Set it to the class that knows the keys of the state machine's "
-                + "requests, or remove keys from the rules.");
-        return read;
+        var (rules, incomplete) = (new List<AccessRule>(), new List<string>());
+        foreach (var (at, item) in value.GetArray().Index())
+        {
+            var name = $"{Key}, rule {at + 1}{HoconTree.Where(item)},";
+            if (ReadRule(item, name, mistakes) is not { } rule) continue;
+
+            if (WidenedPartOf(item) is not { } part) rules.Add(rule);
+            else
+                incomplete.Add(
+                    $"{name} lacks a variable in its field {part}, so it would permit more {part} than it seems to. Set the "
+                    + "variable, or remove its substitution.");
+        }
+
+        return new AccessRules(rules, ReadPolicy(tls.GetString("key-policy", ""), mistakes)) { Incomplete = incomplete };
     }
 
-    /// <summary>Warns of each rule that has lost its keys, as with <c>keys = ${?PREFIX}</c>.</summary>
-    /// <param name="access">The list of rules; null if there is none.</param>
-    public static IEnumerable<string> Warnings(HoconValue? access) =>
-        from rule in (access?.GetArray() ?? []).Index()
-        where HoconTree.UnsetKeysOf(rule.Item).Contains("keys")
-        select $"{Key}, rule {rule.Index + 1}, permits all keys, because the variable in its field keys is not "
-            + "set. Set the variable, or remove the field if you mean all keys. With ${NAME} in place of "
-            + $"${{?NAME}}, a missing variable stops the start.{HoconTree.Where(rule.Item)}";
+    // As in keys = ${?PREFIX}, keys = "tenants/"${?TENANT} or names = "CN="${?TEAM}"*". A list that loses an item permits less.
+    private static string? WidenedPartOf(HoconValue rule)
+    {
+        if (HoconTree.UnsetKeysOf(rule).Contains("keys") || Shortened("keys").Any()) return "keys";
+        return Shortened("names").Any(name => name.GetString().Contains('*', StringComparison.Ordinal)) ? "names" : null;
+
+        IEnumerable<HoconValue> Shortened(string key) => Items(rule.GetObject().Items, key).Where(HoconTree.LacksPart);
+    }
 
     private static AccessRule? ReadRule(HoconValue item, string name, List<string> mistakes)
     {
@@ -126,14 +148,14 @@ internal sealed class AccessRules
         return null;
     }
 
-    // A single text needs no list.
     private static IReadOnlyList<string> Texts(Dictionary<string, HoconValue> parts, string key)
     {
-        if (!parts.TryGetValue(key, out var value) || value.IsEmpty) return [];
-
         // Without its last space, the prefix "app " would also permit "apple".
-        var texts = (value.IsArray() ? value.GetArray() : [value])
-            .Select(item => key == "keys" ? HoconTree.ExactText(item) : item.GetString());
+        var texts = Items(parts, key).Select(item => key == "keys" ? HoconTree.ExactText(item) : item.GetString());
         return [.. texts.OfType<string>().Where(text => text.Length > 0)];
     }
+
+    // A single text needs no list.
+    private static IList<HoconValue> Items(Dictionary<string, HoconValue> parts, string key) =>
+        !parts.TryGetValue(key, out var value) || value.IsEmpty ? [] : value.IsArray() ? value.GetArray() : [value];
 }

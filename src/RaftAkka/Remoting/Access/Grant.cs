@@ -5,7 +5,7 @@ namespace RaftAkka.Access;
 /// <summary>What the other side of one connection may do, by its certificate.</summary>
 /// <param name="certificate">The certificate's first name.</param>
 /// <param name="rules">The rules that match the certificate.</param>
-/// <param name="policy">Knows the keys and roles of requests; null if it is not set. Then no rule limits keys.</param>
+/// <param name="policy">Knows the keys and roles of requests; null if it is not set.</param>
 internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules, IKeyPolicy? policy)
 {
     private static readonly Roles[] Each = [Roles.Peer, Roles.Admin, Roles.Write, Roles.Read];
@@ -22,6 +22,18 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
     /// <summary>Whether it can read and change all data anyway: as a server, or as a client.</summary>
     public bool HasAllData => Has(Roles.Peer) || _rolesForAllKeys.HasFlag(Roles.Read | Roles.Write);
 
+    private IReadOnlyList<AccessRule> Rules => rules;
+
+    private Func<IKeyPolicy?> OfMachine { get; init; } = static () => null;
+
+    /// <summary>The same grant at a state machine that may bring its own policy.</summary>
+    /// <param name="ofMachine">Returns that policy. A connection can be older than the machine.</param>
+    public Grant At(Func<IKeyPolicy?> ofMachine) => new(certificate, rules, policy) { OfMachine = ofMachine };
+
+    /// <summary>Whether it has each role of another grant, for at least the same keys.</summary>
+    public bool Includes(Grant other) =>
+        other.Rules.All(rule => Each.All(role => !rule.Roles.HasFlag(role) || Includes(role, rule.Prefixes)));
+
     /// <summary>Whether it has the required role, at least for some keys.</summary>
     /// <param name="required">The role; of several, any one. None is always there.</param>
     public bool Has(Roles required) => required == Roles.None || (_roles & required) != 0;
@@ -31,7 +43,7 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
     public bool DependsOnRequest(Roles required) => required switch
     {
         Roles.Read => !_rolesForAllKeys.HasFlag(Roles.Read),
-        Roles.Command => !_rolesForAllKeys.HasFlag(Roles.Write) || (policy is not null && !Has(Roles.Admin)),
+        Roles.Command => !_rolesForAllKeys.HasFlag(Roles.Write) || (!Has(Roles.Admin) && (policy ?? OfMachine()) is not null),
         _ => false,
     };
 
@@ -70,12 +82,17 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
             + $"{string.Join(" or ", prefixes.Select(prefix => $"'{prefix}'"))} (raft.tls.access)";
     }
 
+    private bool Includes(Roles role, IReadOnlyList<byte[]> prefixes) => role is Roles.Peer or Roles.Admin
+        ? Has(role)
+        : _rolesForAllKeys.HasFlag(role)
+            || (prefixes.Count > 0 && prefixes.All(prefix => PrefixesFor(role, rules).Any(own => prefix.StartsWith(own))));
+
     // The policy can be the application's code. It runs on the connection's thread, and must not end the connection.
     private bool NeedsAdmin(ReadOnlySpan<byte> command)
     {
         try
         {
-            return policy is not null && policy.NeedsAdmin(command);
+            return OfMachine()?.NeedsAdmin(command) is true || policy?.NeedsAdmin(command) is true;
         }
         catch (Exception)
         {
@@ -87,7 +104,7 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
     {
         try
         {
-            return policy is not null && policy.IsWithinAny(request, role == Roles.Write ? _prefixesToWrite : _prefixesToRead);
+            return (policy ?? OfMachine())?.IsWithinAny(request, role == Roles.Write ? _prefixesToWrite : _prefixesToRead) is true;
         }
         catch (Exception)
         {

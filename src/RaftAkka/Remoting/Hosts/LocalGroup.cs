@@ -26,6 +26,9 @@ internal sealed class LocalGroup
     /// <summary>The server's latest state machine; null before the first.</summary>
     public IStateMachine? Machine { get; set; }
 
+    /// <summary>What its machine demands of clients; null for nothing.</summary>
+    public IGuardedMachine? Guard { get; set; }
+
     /// <summary>Whether the server is stopped while its host runs. Messages for it are lost.</summary>
     public bool IsPaused { get; set; }
 
@@ -40,6 +43,9 @@ internal sealed class LocalGroup
 
     /// <summary>What that endpoint adds to the problems in the server's status; null for nothing.</summary>
     public string? EndpointWarning { get; set; }
+
+    /// <summary>The key policy that the machine brings; null for none.</summary>
+    public IKeyPolicy? Policy() => Guard?.Policy;
 
     /// <summary>Whether the actor system at an address runs a member.</summary>
     public bool IsMember(Address address) => _isMember(address);

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using RaftAkka.Access;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
@@ -18,7 +19,7 @@ namespace RaftAkka.Inbound;
 /// <param name="isForClients">Whether the connection came in at the address for clients only.</param>
 internal sealed class AccessCheck(string identity, Grant? grant, bool isForClients = false)
 {
-    private readonly Dictionary<AccessRules, Grant> _grantsOfGroups = [];
+    private readonly Dictionary<(LocalGroup, AccessRules?), Grant> _grantsOfGroups = [];
 
     /// <summary>The other side's certificate, for groups with access rules of their own; null without TLS.</summary>
     public X509Certificate2? Certificate { get; init; }
@@ -34,12 +35,12 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
     /// <param name="message">The message's bytes.</param>
     /// <param name="required">The role that the message requires.</param>
     /// <param name="isForwarded">Whether a member sends it for a caller that it has checked itself.</param>
-    /// <param name="ofGroup">The rules of the receiving group; null for those of the actor system.</param>
+    /// <param name="group">The receiving group; null if this system has no server of it.</param>
     public Verdict Check(
-        ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false, AccessRules? ofGroup = null)
+        ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false, LocalGroup? group = null)
     {
         // A client beside a server trusts every reply, so only the group's servers may send one.
-        if (required == Roles.None && (isForClients || ofGroup is not null)) required = Roles.Peer;
+        if (required == Roles.None && (isForClients || group?.Access is not null)) required = Roles.Peer;
         if (isForClients && required == Roles.Peer)
         {
             Reason = "this address is only for clients (raft.listen-clients)";
@@ -47,7 +48,7 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         }
 
         // A member has all data, and can write the log as the leader. So this gives it no new rights.
-        var limits = GrantIn(ofGroup);
+        var limits = GrantIn(group);
         if (isForwarded && limits?.Has(Roles.Peer) is true) limits = null;
         if (limits is not null && required == Roles.Peer && !limits.Has(required))
         {
@@ -67,9 +68,14 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         return MayDeny(grant, required) && DenialOf(grant, required, BatchOf(request)) is { } denied ? denied : WithIdentity(request);
     }
 
-    private Grant? GrantIn(AccessRules? rules) => rules is null || Certificate is null
-        ? grant
-        : _grantsOfGroups.GetValueOrDefault(rules) ?? (_grantsOfGroups[rules] = rules.GrantOf(Certificate));
+    private Grant? GrantIn(LocalGroup? group)
+    {
+        if (group is null || grant is null) return grant;
+
+        var rules = group.Access;
+        return _grantsOfGroups.GetValueOrDefault((group, rules)) ?? (_grantsOfGroups[(group, rules)] =
+            (rules is null || Certificate is null ? grant : rules.GrantOf(Certificate)).At(group.Policy));
+    }
 
     private static bool MayDeny([NotNullWhen(true)] Grant? limits, Roles required) =>
         limits is not null && (!limits.Has(required) || limits.DependsOnRequest(required));

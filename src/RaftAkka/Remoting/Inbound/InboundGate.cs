@@ -319,7 +319,7 @@ internal sealed class InboundGate(
         if (isReply && hosted is null && rules.Hosted.HaveAccessRules) return Drop($"a reply for {Printable(group)}");
 
         var isForwarded = !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..], group);
-        var verdict = access.Check(payload.Manifest, payload.Message, required, isForwarded, hosted?.Access);
+        var verdict = access.Check(payload.Manifest, payload.Message, required, isForwarded, hosted);
         if (verdict is Verdict.Drop or Verdict.Deny) Reason = $"a message that is not permitted: {access.Reason}";
         return verdict;
     }

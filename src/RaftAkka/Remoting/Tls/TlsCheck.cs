@@ -17,6 +17,7 @@ internal static class TlsCheck
         if (TlsSettings.From(config) is not { } settings) return [];
         if (server is null) return Run(settings, CertificateUse.Client, now);
 
+        SettingRules.Require("raft.tls", [.. settings.Access.Incomplete]);
         var use = CertificateUse.OfServer(server, server.Members.Count);
         var warnings = Run(settings, use, now, HasData(server.DataDirectory));
         return server.ListenClients is null

@@ -149,13 +149,6 @@ internal sealed record TlsSettings(
         return Enabled(tls) is null ? KeysOfFiles.FirstOrDefault(tls.Has) : null;
     }
 
-    /// <summary>Warns of settings that permit more than they seem to.</summary>
-    public static IEnumerable<string> Warnings(Config config)
-    {
-        var tls = new SettingReader(SectionOf(config), Section, []);
-        return Enabled(tls) is true ? AccessRules.Warnings(tls.Find("access")) : [];
-    }
-
     // Null if the user has not decided, also after a mistake.
     private static bool? Enabled(SettingReader tls)
     {

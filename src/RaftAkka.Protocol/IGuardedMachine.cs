@@ -1,0 +1,14 @@
+namespace RaftAkka.Protocol;
+
+/// <summary>A state machine that knows who may send which of its requests. Thread-safe.</summary>
+internal interface IGuardedMachine
+{
+    /// <summary>
+    /// The default for <c>raft.tls.key-policy</c>. Its commands for administrators stay reserved under any
+    /// other policy.
+    /// </summary>
+    IKeyPolicy Policy { get; }
+
+    /// <summary>Whether etcd's authentication is on, so that its data needs a password.</summary>
+    bool RequiresLogin { get; }
+}
