@@ -312,13 +312,4 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         Assert.Contains(
             "authentication failed", await fay.PostAsync("/v3/auth/authenticate", """{"name":"gus"}"""));
     }
-
-    [Fact]
-    public async Task The_status_warns_that_the_native_port_is_open()
-    {
-        var status = await cluster.Raft.StatusAsync(Patience.Limit);
-
-        Assert.Contains(
-            status.Find(new("n0"))!.Status!.Problems, one => one.Contains("passwords do not guard"));
-    }
 }

@@ -3,31 +3,25 @@ using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.Hosts;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Storage;
+using RaftAkka.Protocol;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>Follows the replicated accounts, and finds the rights of callers. Thread-safe.</summary>
-internal sealed class Authenticator : IDisposable
+internal sealed class Authenticator : IGuardedMachine, IDisposable
 {
-    private const string OpenPortWarning =
-        "etcd's authentication is on, but passwords do not guard the port of native clients: every caller "
-        + "there may read and change all keys and users. Turn on raft.tls, or let only trusted machines "
-        + "reach it.";
-
     private const string SkipWarning =
         "raft.etcd.skip-auth is on, so this server's etcd endpoint ignores users. Set root's password, and "
         + "restart the server without that setting.";
 
-    // Calls notice a change at once. This is for idle streams, and for the warning.
+    // Calls notice a change at once. This is for idle streams.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly EndpointRecords _records;
     private readonly EtcdOptions _options;
-    private readonly LocalGroup _server;
-    private readonly ILoggingAdapter _log;
-    private readonly bool _isNativePortOpen;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Rights> _users = [];
     private readonly Timer _timer;
@@ -36,18 +30,21 @@ internal sealed class Authenticator : IDisposable
     private long _version;
     private long? _accountsVersion;
 
-    public Authenticator(
-        EndpointRecords records, EtcdOptions options, LocalGroup server, ILoggingAdapter log,
-        bool isNativePortOpen)
+    public Authenticator(EndpointRecords records, EtcdOptions options, LocalGroup server, ILoggingAdapter log)
     {
-        (_records, _options, _server, _log) = (records, options, server, log);
-        _isNativePortOpen = isNativePortOpen;
-        Warn();
+        (_records, _options) = (records, options);
+        server.Guard ??= this;   // An application's machine around the store hides the store's own.
+        server.EndpointWarning = options.SkipAuth ? SkipWarning : null;
+        if (options.SkipAuth) log.Warning(LogId.SettingDoubtful, "{0}", SkipWarning);
         _timer = new Timer(_ => Update(), null, CheckInterval, CheckInterval);
     }
 
     /// <summary>The accounts at the last <see cref="Update"/>. Do not change them.</summary>
     public Accounts Accounts => _accounts;
+
+    public IKeyPolicy Policy => KeyValuePolicy.Instance;
+
+    public bool RequiresLogin => _records.Current.RequiresLogin;
 
     /// <summary>The time by which tokens age, in seconds of Unix time.</summary>
     public static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
@@ -98,18 +95,8 @@ internal sealed class Authenticator : IDisposable
     {
         if (record?.Version == _accountsVersion) return;
 
-        var wasEnabled = _accounts.Enabled;
         (_accounts, _accountsVersion) = (AccountChanges.Parse(record?.Value), record?.Version);
         _users.Clear();
         _ = Interlocked.Exchange(ref _outdated, new()).CancelAsync();   // Callbacks run outside the lock.
-        if (_accounts.Enabled != wasEnabled && !_options.SkipAuth) Warn();
-    }
-
-    private void Warn()
-    {
-        _server.EndpointWarning = _options.SkipAuth ? SkipWarning
-            : _accounts.Enabled && _isNativePortOpen ? OpenPortWarning
-            : null;
-        if (_server.EndpointWarning is { } warning) _log.Warning(LogId.SettingDoubtful, "{0}", warning);
     }
 }

@@ -10,7 +10,6 @@ using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Memory;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
-using RaftAkka.Tls;
 
 namespace RaftAkka.Etcd.Calls;
 
@@ -45,7 +44,7 @@ internal sealed class Backend : IAsyncDisposable
         Client = RaftClient.Start(system, settings, ClientName(server));
         var group = RaftHost.Of(system).Groups[server.Group.Value];
         Records = new EndpointRecords(Client, group);
-        Auth = new Authenticator(Records, options, group, log, !TlsSettings.IsOn(system.Settings.Config));
+        Auth = new Authenticator(Records, options, group, log);
         (Alarms, Urls) = (new Alarms(Records, group, Member), new ClientUrls(this));
         Jump = new RevisionJump(this, group);
         (System, Server, MemberMetrics) = (system, server, new MemberMetrics(system, server, Member));

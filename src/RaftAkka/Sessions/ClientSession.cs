@@ -37,6 +37,7 @@ internal sealed class ClientSession : UntypedActor
     private readonly CommandValidation _validation;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ReadQuota _allPolls;
+    private readonly PlainPort _port;
     private readonly OpenRequests _inFlight;
     private readonly SeenRequests _seen = new();
     private readonly UnsentAnswers _unsent = new();
@@ -58,6 +59,7 @@ internal sealed class ClientSession : UntypedActor
         _client = client;
         _validation = validation;
         _allPolls = allPolls;
+        _port = new PlainPort(Context.System, settings.Group);
         _inFlight = new OpenRequests(allPolls);
         _telemetry = new RequestTelemetry(settings, Context.System.Scheduler);
         _idleTimeout = settings.ClientIdleTimeout;
@@ -151,6 +153,7 @@ internal sealed class ClientSession : UntypedActor
             && (changed.View.Leader, changed.View.Term, changed.View.MembersIndex, changed.View.Founding)
             != (_view.Leader, _view.Term, _view.MembersIndex, _view.Founding);
         (_view, _obstacle) = (Visible(changed.View), changed.Obstacle);
+        _port.OnViewChanged();
         if (isNews) Notify(new KeepAliveReply(_view));
     }
 
@@ -245,6 +248,14 @@ internal sealed class ClientSession : UntypedActor
     {
         if (!_inFlight.TryEnd(answered.Batch, out var request)) return;   // A duplicate answer.
 
+        // A poll may have waited since before the passwords.
+        if (_port.Refuses(request.From))
+        {
+            request.From.Tell(Denial(answered.Batch, PlainPort.Refusal), Self);
+            _telemetry.OnRefused(request.Observed, RefusalReason.NotPermitted);
+            return;
+        }
+
         // The machine limits the size of an answer. All of it counts until its last part is serialized.
         var parts = ResultFrames.Split(answered.Results, request.AnswerPartBytes);
         for (var at = 0; at < parts.Count - 1; at++)
@@ -266,20 +277,25 @@ internal sealed class ClientSession : UntypedActor
     private void OnDenied(RequestDenied denied)
     {
         ResetIdleTimer();
-        Sender.Tell(
-            new BatchRefused(
-                denied.Batch, RefusalReason.NotPermitted, _view, $"{_settings.Server} does not permit this: {denied.Reason}")
-            {
-                Causes = denied.Causes,
-            },
-            Self);
+        Sender.Tell(Denial(denied.Batch, denied.Reason) with { Causes = denied.Causes }, Self);
+    }
+
+    private BatchRefused Denial(long batch, string reason) =>
+        new(batch, RefusalReason.NotPermitted, _view, $"{_settings.Server} does not permit this: {reason}");
+
+    private bool IsPermitted(long batch)
+    {
+        if (!_port.Refuses(Sender)) return true;
+
+        Sender.Tell(Denial(batch, PlainPort.Refusal), Self);
+        return false;
     }
 
     private bool MayPropose(long batch, bool isUrgent = false)
     {
         // To a client, "refused" means that this request is certainly not in the log. If the server accepted
         // a duplicate from the network after refusing the original, that would be false.
-        if (!_seen.IsNew(batch)) return false;
+        if (!_seen.IsNew(batch) || !IsPermitted(batch)) return false;
         if (_inFlight.Count < _settings.BatchesInFlightMax + (isUrgent ? SendCommands.UrgentInFlightMax : 0)) return true;
 
         Refuse(batch, RefusalReason.Busy,
@@ -290,7 +306,7 @@ internal sealed class ClientSession : UntypedActor
 
     private bool MayPoll(long batch)
     {
-        if (!_seen.IsNew(batch)) return false;
+        if (!_seen.IsNew(batch) || !IsPermitted(batch)) return false;
         if (_inFlight.HasRoomForPoll && _allPolls.IsBelowLimit) return true;
 
         Refuse(batch, RefusalReason.Busy, _inFlight.HasRoomForPoll
@@ -338,7 +354,8 @@ internal sealed class ClientSession : UntypedActor
         {
             IsRegistration = kind == EntryKind.OpenSession,
         });
-        _server.Tell(new Propose(batch, kind, payload) { Trace = observed?.Trace, IsUrgent = isUrgent }, Self);
+        var isGuarded = kind == EntryKind.Commands && _port.Guards(Sender);
+        _server.Tell(new Propose(batch, kind, payload) { Trace = observed?.Trace, IsUrgent = isUrgent, IsGuarded = isGuarded }, Self);
     }
 
     private void Read(SendQueries queries)

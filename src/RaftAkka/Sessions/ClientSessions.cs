@@ -88,6 +88,9 @@ internal sealed class ClientSessions : UntypedActor
         {
             case ConnectClient connect: OnConnect(connect); break;
             case RequestDenied denied: OnDenied(denied); break;
+            case OpenBackup when new PlainPort(Context.System, _settings.Group).Refuses(Sender):
+                OnDenied(new RequestDenied(0, PlainPort.Refusal));
+                break;
             case OpenBackup open: OnOpenBackup(open); break;
             case AskStatus ask: OnAskStatus(ask); break;
             case IClusterRequest request: OnRequest(request); break;

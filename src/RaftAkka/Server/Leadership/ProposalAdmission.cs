@@ -12,7 +12,8 @@ namespace RaftAkka.Server.Leadership;
 /// entries never pass through here.
 /// </summary>
 internal sealed class ProposalAdmission(
-    ServerContext server, FeatureGate features, DiskGate disks, ProposalQueue proposals, WriteRate rate)
+    ServerContext server, FeatureGate features, LoginGate logins, DiskGate disks, ProposalQueue proposals,
+    WriteRate rate)
 {
     // Small batches have a queue of their own, because one large batch can use up the rate of many seconds.
     // A client that needs an order sends one batch at a time.
@@ -70,7 +71,7 @@ internal sealed class ProposalAdmission(
 
     private void Admit(Propose propose, IActorRef sender)
     {
-        if (!features.Admits(propose, sender)) return;
+        if (!logins.Admits(propose, sender) || !features.Admits(propose, sender)) return;
 
         var busy = propose.IsUrgent ? proposals.UrgentBusyReason : proposals.BusyReason;
         if (busy is { } why) server.Refuse(sender, propose.Batch, RefusalReason.Busy, why);

@@ -24,6 +24,9 @@ internal sealed record Propose(long Batch, EntryKind Kind, ReadOnlyMemory<byte> 
 
     /// <summary>Whether the entry may use the reserve of a busy leader.</summary>
     public bool IsUrgent { get; init; }
+
+    /// <summary>Whether it may enter the log only while the machine's data needs no password.</summary>
+    public bool IsGuarded { get; init; }
 }
 
 /// <summary>The entry is not in the log, or the outcome is unknown.</summary>

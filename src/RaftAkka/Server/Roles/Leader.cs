@@ -64,7 +64,8 @@ internal sealed class Leader : Role
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
         var features = new FeatureGate(server, _followers, context.Applier);
         var rate = new WriteRate(server, members, _followers, context.Applier.Backlog);
-        var admission = new ProposalAdmission(server, features, diskGate, _proposals, rate);
+        var logins = new LoginGate(server, context.Applier);
+        var admission = new ProposalAdmission(server, features, logins, diskGate, _proposals, rate);
         _upkeep = new MachineUpkeep(sessions, memoryLimit, features, diskGate, admission);
         _healing = new LeaderHealing(
             new Autopilot(server, members, _followers, _changes), rollbacks, comparisons, verifications);

@@ -1,0 +1,31 @@
+using Akka.Actor;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Messages;
+using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
+
+namespace RaftAkka.Server.Leadership;
+
+/// <summary>
+/// A session asks the machine whether its data needs a password. But a new leader, as after a restart, may
+/// not have applied the entry that says so. Until it has applied all earlier terms, the clients that a
+/// password would keep out must try again.
+/// </summary>
+internal sealed class LoginGate(ServerContext server, Applier applier)
+{
+    /// <returns>Whether the proposal may enter the log. Otherwise its sender has a refusal.</returns>
+    public bool Admits(Propose propose, IActorRef sender)
+    {
+        if (!propose.IsGuarded || IsKnownToBeOpen()) return true;
+
+        server.Refuse(
+            sender, propose.Batch, RefusalReason.Busy, $"{server.Id} is still applying earlier entries.");
+        return false;
+    }
+
+    // The machine may have applied that entry since the session has asked.
+    private bool IsKnownToBeOpen() =>
+        ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term)
+        && server.Parts.Features?.Value.Guard is not { RequiresLogin: true };
+}

@@ -1,0 +1,48 @@
+using Akka.Actor;
+using RaftAkka.Hosts;
+using RaftAkka.Protocol;
+using RaftAkka.Tls;
+
+namespace RaftAkka.Sessions;
+
+/// <summary>
+/// A port without TLS knows no users. So while the store's data needs a password, this port serves it only
+/// to the processes of the members, whose etcd endpoints check their callers.
+/// </summary>
+/// <param name="system">The server's actor system.</param>
+/// <param name="name">The server's group.</param>
+internal sealed class PlainPort(ActorSystem system, GroupName name)
+{
+    public const string Refusal =
+        "etcd's authentication is on, and this port has no TLS, so it cannot tell who is calling. Use an "
+        + "etcd client with a password, such as 'etcdctl get' or 'etcdctl snapshot save'. Or give all "
+        + "servers and native clients a secret from 'raftakka secret', or certificates";
+
+    private readonly LocalGroup _group = RaftHost.Of(system).Groups[name.Value];
+    private readonly bool _hasTls = TlsSettings.IsOn(system.Settings.Config)
+        || system.Settings.Config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl");
+
+    // Each batch asks, and comparing an address with the members parses theirs.
+    private (Address Of, bool IsMember)? _known;
+
+    /// <summary>Call when the members may have changed.</summary>
+    public void OnViewChanged() => _known = null;
+
+    /// <summary>Whether a client gets no data now.</summary>
+    public bool Refuses(IActorRef client) => _group.Guard is { RequiresLogin: true } && IsOutside(client);
+
+    /// <summary>Whether passwords keep a client out, if they are on.</summary>
+    public bool Guards(IActorRef client) => _group.Guard is not null && IsOutside(client);
+
+    // Akka gives a remote message without a sender the local dead letters.
+    private bool IsOutside(IActorRef client) => !_hasTls
+        && (client.Path.Address is { HasGlobalScope: true } remote
+            ? !IsMember(remote)
+            : client.Equals(system.DeadLetters));
+
+    private bool IsMember(Address address)
+    {
+        if (_known?.Of.Equals(address) is not true) _known = (address, _group.IsMember(address));
+        return _known.Value.IsMember;
+    }
+}
