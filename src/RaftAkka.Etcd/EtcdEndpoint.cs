@@ -96,7 +96,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
                 options.ClientCertificates ? access ?? tls.Access : null);
 
         var backend = new Backend(system, server, options, log);
-        var connections = new EtcdConnections(secured, backend.Memory, warnings);
+        var connections =
+            new EtcdConnections(secured, backend.Memory, warnings, RaftHost.Of(system).Connections);
         var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
         var auth = new AuthService(warnings);
         var warmUp = new WarmUp();

@@ -24,8 +24,10 @@ namespace RaftAkka.Etcd.Http;
 /// <param name="tls">The handshakes, and the rules if clients have certificates; null without TLS.</param>
 /// <param name="memory">The budget of the calls, whose size is also the limit of the connections.</param>
 /// <param name="warnings">The log for refused connections.</param>
+/// <param name="open">Closes the connections whose certificate loses its trust.</param>
 internal sealed class EtcdConnections(
-    (TlsHandshakes Handshakes, AccessRules? Rules)? tls, MemoryBudget memory, RemoteWarnings warnings)
+    (TlsHandshakes Handshakes, AccessRules? Rules)? tls, MemoryBudget memory, RemoteWarnings warnings,
+    OpenConnections open)
 {
     // What a connection has for one call of a guest, beside the budget of all guests.
     private const int LoginBytes = 16 * 1024;
@@ -37,11 +39,8 @@ internal sealed class EtcdConnections(
     private static readonly MinDataRate RequestRateMin = new(bytesPerSecond: 240, TimeSpan.FromSeconds(30));
 
     private readonly RequestPace _pace = new(PipeScheduler.ThreadPool);
-    private readonly ConnectionBuffers _buffers = new(
-        () => memory.Max,
-        (connection, reason) => warnings.Warn(
-            HostOf(connection),
-            $"etcd endpoint: closed a connection from {connection.RemoteEndPoint}: {reason}."));
+    private readonly ConnectionBuffers _buffers =
+        new(() => memory.Max, (connection, reason) => WarnOfClosed(warnings, connection, reason));
 
     public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses, WarmUp warmUp)
     {
@@ -76,6 +75,11 @@ internal sealed class EtcdConnections(
     private static IPAddress HostOf(BaseConnectionContext connection) =>
         CallerHost.Of(((IPEndPoint)connection.RemoteEndPoint!).Address);
 
+    private static void WarnOfClosed(RemoteWarnings log, BaseConnectionContext connection, string reason) =>
+        log.Warn(
+            HostOf(connection),
+            $"etcd endpoint: closed a connection from {connection.RemoteEndPoint}: {reason}.");
+
     private void Configure(ListenOptions listen, (TlsHandshakes, AccessRules?)? secured)
     {
         listen.Use(next => connection => _buffers.ServeAsync(connection, next));
@@ -91,10 +95,25 @@ internal sealed class EtcdConnections(
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = hello => new ValueTask<SslServerAuthenticationOptions>(handshakes.ServerOptions(
-                refusal => Warn(hello.Connection, refusal))),
+                refusal => Warn(hello.Connection, refusal), peer => hello.Connection.Features.Set(peer))),
         });
+        listen.Use(next => connection => ServeWhileTrustedAsync(connection, next));
         listen.Use(next => connection => IdentifyAsync(connection, rules, next));
         listen.Use(next => connection => LimitStreamsAsync(connection, next));
+    }
+
+    private async Task ServeWhileTrustedAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var serving = next(connection);
+        if (connection.Features.Get<PeerCertificate>() is { } peer)
+            open.Add(new OpenConnection(peer, () => !serving.IsCompleted, Close));
+        await serving;
+
+        void Close(string reason)
+        {
+            WarnOfClosed(warnings, connection, reason);
+            connection.Abort();
+        }
     }
 
     private async Task LimitStreamsAsync(ConnectionContext connection, ConnectionDelegate next)

@@ -157,7 +157,6 @@ internal enum LogId
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
     CertificateExpiry = 902, // The certificate or a CA expires soon, or has expired.
     RevocationListStale = 903, // A revocation list is out of date.
-    RolesNotApplied = 905, // Akka.Remote's port serves a certificate that Raft's port limits or refuses.
 
     GroupsNotFounded = 1000, // An instance does not bootstrap the application's groups, and says why.
     GroupsNotServing = 1001, // The application's groups do not serve yet.

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Hosting;
 using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Persistence;
@@ -96,32 +95,6 @@ public sealed class OpenPortTests : IDisposable
                 """,
                 HoconAddMode.Prepend)
             .WithRaftPersistence(options => options.DataDirectory = _folder["data"]));
-    }
-
-    [Theory]
-    [InlineData("nobody", true)]
-    [InlineData("orders", true)]
-    [InlineData("operator", false)]
-    public async Task Akkas_port_serves_each_certificate_but_warns_of_one_that_Rafts_port_limits(
-        string name, bool warns)
-    {
-        _certificates.Issue(name, [], Validity);
-        await using var node =
-            await StartAsync($"{AtTop} {OfGroups}", options => options.UseRaftTransport = true);
-        node.System.ActorOf(Echo.Props, "echo");
-        using var caller = ActorSystem.Create("caller", ConfigurationFactory.ParseString($$"""
-            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
-            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-            akka.remote.dot-netty.tcp.transport-class = "RaftAkka.Tcp.TcpTransport, RaftAkka"
-            {{Tls(AtTop, name)}}
-            """).WithFallback(Patience.Akka));
-
-        var echo = caller.ActorSelection($"akka.tcp://shop@{RemotingOf(node)}/user/echo");
-        Assert.Equal("hello", await echo.Ask<string>("hello", Patience.Limit));
-
-        var warning = $"Akka.Remote's port {RemotingOf(node)} serves the certificate CN={name}";
-        Assert.Equal(warns, (await node.ReadLogAsync()).Contains(warning, StringComparison.Ordinal));
-        await caller.Terminate();
     }
 
     private static string RemotingOf(HostedNode node) =>

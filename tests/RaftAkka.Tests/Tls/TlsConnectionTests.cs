@@ -55,6 +55,24 @@ public sealed class TlsConnectionTests() : PatientTestKit("akka { loglevel = WAR
         Refuses("is revoked", () => Start(Client, _certificates.Settings("lost")));
     }
 
+    [Theory, InlineData("ann", "from"), InlineData("n1", "to")]
+    public void A_revoked_certificate_loses_its_open_connection(string revoked, string direction)
+    {
+        var (server, client) = (StartServer(), Start(Client, "ann", []));
+        ExpectAnswers(client, server);
+        var judge = revoked == "ann" ? server : client;
+        var losses = CreateTestProbe();
+        judge.EventStream.Subscribe(TestActor, typeof(Warning));
+        judge.EventStream.Subscribe(losses, typeof(DisassociatedEvent));
+
+        _certificates.Revoke(revoked);
+
+        FishForMessage(message => $"{(message as Warning)?.Message}" is var text
+            && text.StartsWith($"The connection {direction} ", StringComparison.Ordinal)
+            && text.Contains($"was closed: its certificate (CN={revoked}, ", StringComparison.Ordinal));
+        losses.ExpectMsg<DisassociatedEvent>(Patience.Limit);
+    }
+
     [Fact]
     public void A_process_without_TLS_is_refused_and_others_are_still_served() =>
         Refuses("TLS", () => Start(Client, ""));

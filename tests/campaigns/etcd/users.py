@@ -9,7 +9,6 @@ from harness import RAFTAKKA, Cluster, Stage, call, eventually, run
 
 os.environ["ETCDCTL_API"] = "3"
 ROOT, APP = "--user=root:first", "--user=app:secret"
-WARNING = "passwords do not guard"
 TLS = """raft.etcd.client-certificates = off
 raft.tls.clients { certificate = "etcd.pem", key = "etcd.key" }"""
 
@@ -23,11 +22,12 @@ def etcdctl(*rest: object, text: str = "", urls: str = "") -> list[str]:
     return run(*words(*rest, urls=urls), text=text).split()
 
 
-def raftakka(*rest: object) -> str:
+def raftakka(*rest: object) -> subprocess.CompletedProcess[str]:
     servers, client = (stage.path / "users.conf").read_text(), stage.path / "client.conf"
     seeds = ", ".join(re.findall(r'"[\d.:]+"', servers))
     client.write_text(f"raft {{ cluster-id = users, client.seeds = [{seeds}] }}")
-    return run(RAFTAKKA, *rest, "--config", client)
+    command = list(map(str, (RAFTAKKA, *rest, "--config", client)))
+    return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
 
 
 def refusal(*rest: object, urls: str = "") -> str:
@@ -59,9 +59,11 @@ def roles_limit_users() -> None:
     assert "authentication failed" in refusal("--user=app:wrong", "get", "app/a")
 
 
-def the_log_and_the_status_warn_of_the_native_port() -> None:
-    eventually(30, lambda: WARNING in stage.log("users-n0"))
-    assert WARNING in raftakka("status")
+def the_native_port_serves_the_status_but_no_keys() -> None:
+    assert raftakka("status").returncode == 0
+    for command in (("get", "other"), ("put", "other", "2"), ("list",), ("backup", stage.path / "open.backup")):
+        done = raftakka(*command)
+        assert done.returncode != 0 and "authentication is on" in done.stderr, done
 
 
 def wrong_passwords_are_slow() -> str:
@@ -113,7 +115,7 @@ def a_lost_root_password_is_replaced_after_a_crash() -> None:
 
 def a_restored_backup_has_the_users_and_can_have_tls_alone() -> None:
     backup = stage.path / "users.backup"
-    raftakka("backup", backup)
+    etcdctl("--user=root:second", "snapshot", "save", backup, urls=cluster.urls().split(",")[0])
     cluster.stop()
     run(RAFTAKKA, "restore", backup, "--data", stage.path / "tls-n0", "--cluster", "tls", "--id", "n0")
     run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd", "-days", 90,
@@ -129,7 +131,7 @@ with Stage() as stage:
     cluster = Cluster(stage, "users")
     cluster.wait_until_healthy()
     for step in (a_password_is_ignored_without_authentication, roles_limit_users,
-                 the_log_and_the_status_warn_of_the_native_port, wrong_passwords_are_slow,
+                 the_native_port_serves_the_status_but_no_keys, wrong_passwords_are_slow,
                  a_watch_outlasts_a_change_of_its_role, an_endpoint_that_was_paused_knows_a_new_password,
                  a_lost_root_password_is_replaced_after_a_crash,
                  a_restored_backup_has_the_users_and_can_have_tls_alone):

@@ -9,16 +9,15 @@ namespace RaftAkka.Hosting.Systems;
 /// <summary>Compares a Raft group's port with that of the application's actor system.</summary>
 internal static class ApplicationPorts
 {
-    /// <summary>Warns later of roles that Akka.Remote's port ignores.</summary>
+    /// <summary>Keeps the certificates that Raft's port limits out of Akka.Remote's port.</summary>
     /// <param name="application">The application's actor system.</param>
     /// <param name="ofRaft">The group's HOCON.</param>
     public static void Watch(ActorSystem application, Config ofRaft)
     {
-        if (RemotingPorts.HasOwnTransport(application) && TlsSettings.IsOn(application.Settings.Config)
-            && TlsSettings.From(ofRaft) is { } tls)
-        {
-            var own = ((ExtendedActorSystem)application).Provider.DefaultAddress;
-            RaftHost.Of(application).RoleWarnings.CompareWith(tls.Access, $"{own.Host}:{own.Port}");
-        }
+        // Only servers need the rules, so a client may not know them.
+        if (RemotingPorts.HasOwnTransport(application)
+            && TlsSettings.From(application.Settings.Config) is { } own
+            && TlsSettings.From(ofRaft) is { HasSecret: false, Access.IsEmpty: false } tls)
+            RaftHost.Of(application).Connections.Restrict(new(tls, own.Access, application.Scheduler));
     }
 }

@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
-using RaftAkka.Access;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
@@ -24,7 +22,7 @@ internal sealed class RaftHost : IExtension
         Aliases = new AddressAliases(system.EventStream.Publish, () => system.Scheduler.MonotonicClock);
         BusyLinks = new BusyLinks(() => system.Scheduler.MonotonicClock);
         Certificates = new SystemCertificates(system.Scheduler);
-        RoleWarnings = new RoleWarnings(Logging.GetLogger(system, typeof(RoleWarnings)));
+        Connections = new OpenConnections(system.Scheduler, system.Log);
         Dials = new DialFailures
         {
             NeedsEvents = !system.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class", "")
@@ -54,7 +52,7 @@ internal sealed class RaftHost : IExtension
 
     public SystemCertificates Certificates { get; }
 
-    public RoleWarnings RoleWarnings { get; }
+    public OpenConnections Connections { get; }
 
     public AddressAliases Aliases { get; }
 

@@ -281,7 +281,7 @@ internal sealed partial class TcpConnection
         else if (_transport.Aliases.TryLearn(RemoteAddress, origin)) Close(DisassociateInfo.Shutdown);
     }
 
-    private void WarnAndClose(string why)
+    public void WarnAndClose(string why)
     {
         OwnReason = why;
         _transport.Warnings.Warn(Host, $"The connection {(IsIncoming ? "from" : "to")} {RemoteAddress} was closed: {why}.");

@@ -382,8 +382,6 @@ internal class TcpTransport : Transport, IDisposable
         var grant = certificate is null ? null : _access?.GrantOf(certificate);
         var isNamed = grant is not null && _tls!.TellsIdentity;
         var identity = isNamed ? grant!.Certificate : host.ToString();
-        if (isNamed && isIncoming && !Settings.OnlyRaft)
-            RaftHost.Of(System).RoleWarnings.OnAccepted(certificate!, $"{caller}");
         var access = new AccessCheck(identity, grant, _isForClients) { Certificate = certificate };
         var gate = _rules is null
             ? null
@@ -397,6 +395,9 @@ internal class TcpTransport : Transport, IDisposable
         var isOneTooMany = isIncoming && _limits.Exceeds(identity);
         _connections[connection] = socket;
         if (isOneTooMany) connection.CloseAsOneTooMany();
+        if (tls is SocketTlsStream { Peer: { } peer })
+            RaftHost.Of(System).Connections.Add(new(
+                peer, () => _connections.ContainsKey(connection), connection.WarnAndClose, isIncoming && !Settings.OnlyRaft));
         if (_isShutDown) connection.Close(DisassociateInfo.Shutdown);
         return connection;
     }

@@ -7,4 +7,7 @@ namespace RaftAkka.Tls;
 internal sealed class SocketTlsStream(Socket socket) : SslStream(new ReadAheadStream(socket))
 {
     public ReadAheadStream Encrypted => (ReadAheadStream)InnerStream;
+
+    /// <summary>The other side's certificate after the handshake; null with a secret.</summary>
+    public PeerCertificate? Peer { get; set; }
 }

@@ -5,7 +5,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Tls;
 
 /// <summary>
-/// The current credentials. Changed files take effect without a restart, for new connections. If new files cannot work, the old
+/// The current credentials. Changed files take effect without a restart. If new files cannot work, the old
 /// credentials stay in effect, and one warning says why.
 /// </summary>
 internal sealed class TlsCredentialStore
@@ -58,6 +58,9 @@ internal sealed class TlsCredentialStore
     }
 
     public DateTimeOffset Now => _clock.Now;
+
+    /// <summary>Whether the last check has found the files that are in effect.</summary>
+    public bool IsUpToDate => Volatile.Read(ref _problem) is null;
 
     /// <summary>Why new connections fail; null if the certificate works.</summary>
     public string? Fault => Current.Review.FaultAt(Now, _use);
@@ -123,7 +126,7 @@ internal sealed class TlsCredentialStore
         (_current, _held) = (_held, null);
         _log.Info(
             LogId.TlsReloaded,
-            "The TLS files have changed. New connections use the new files; open connections are kept.");
+            "The TLS files have changed. New connections use them. Open ones stay, unless their certificate is no longer trusted.");
         LogDoubts();
         LogExpiry();
         return true;

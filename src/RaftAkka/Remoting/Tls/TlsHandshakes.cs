@@ -53,7 +53,8 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
 
     /// <summary>The options with which a web server performs the handshake of an incoming connection.</summary>
     /// <param name="onRefusal">Gets the reason if the other side's certificate is refused.</param>
-    public SslServerAuthenticationOptions ServerOptions(Action<string> onRefusal)
+    /// <param name="onAccepted">Gets that certificate otherwise.</param>
+    public SslServerAuthenticationOptions ServerOptions(Action<string> onRefusal, Action<PeerCertificate> onAccepted)
     {
         var current = credentials.Current;
         var options = ServerOptions(current);
@@ -65,6 +66,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             var refusal = RefusalOf(
                 certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, current, isDial: false);
             if (refusal is not null) onRefusal(refusal);
+            else onAccepted(new PeerCertificate(chain!, current, credentials));
             return refusal is null;
         };
         return options;
@@ -115,6 +117,9 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             {
                 if (!isDial || !ChecksHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
                 refusal = RefusalOf(certificate as X509Certificate2, chain, errors, current, isDial);
+
+                // A secret is only read at the start.
+                if (refusal is null && !settings.HasSecret) stream.Peer = new PeerCertificate(chain!, current, credentials);
                 return refusal is null;
             }).ConfigureAwait(false);
             return stream;
@@ -134,7 +139,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     {
         if (certificate is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable)) return "it sent no certificate";
 
-        var described = $"its certificate ({certificate.Subject}, serial number {certificate.SerialNumber})";
+        var described = PeerCertificate.Describe(certificate);
         if (chain is null) return $"{described} is not trusted: it has no chain";
 
         var usage = isDial ? "serverAuth" : "clientAuth";

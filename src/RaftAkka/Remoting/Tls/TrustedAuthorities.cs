@@ -29,6 +29,20 @@ internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
     public bool Contains(X509Certificate2 certificate) =>
         listed.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 
+    /// <summary>Whether a chain that was valid once leads to one of these CAs, whatever its dates.</summary>
+    /// <param name="path">A certificate and its CAs.</param>
+    public bool Anchor(IReadOnlyList<X509Certificate2> path)
+    {
+        // A renewed CA has another certificate for the same name and key.
+        if (path.Skip(path.Count > 1 ? 1 : 0).Any(ca => listed.Any(one => NameAndKey(one) == NameAndKey(ca))))
+            return true;
+
+        // The list may now have the root in place of an intermediate CA.
+        return listed.Any(ca => ca.Subject == path[^1].Issuer && HasSigned(ca, path[^1]));
+
+        static (string, string) NameAndKey(X509Certificate2 ca) => (ca.Subject, ca.GetPublicKeyString());
+    }
+
     /// <summary>Why a chain that .NET has refused is not trusted; null if it only lacks the root.</summary>
     /// <param name="chain">A chain that was built with <see cref="Policy"/>.</param>
     /// <param name="usage">The extended key usage that was demanded.</param>
@@ -54,5 +68,15 @@ internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
         return faults.Count == 0
             ? null
             : string.Join("; ", faults.Select(one => one.StatusInformation.Trim().TrimEnd('.')).Distinct());
+    }
+
+    // One CA at a time, because OpenSSL tries only the first of several with the same name.
+    private static bool HasSigned(X509Certificate2 ca, X509Certificate2 certificate)
+    {
+        var alone = new TrustedAuthorities([ca]);
+        using var chain = new X509Chain { ChainPolicy = alone.Policy() };
+        chain.Build(certificate);
+        return chain.ChainElements.Skip(1).Any(element => alone.Contains(element.Certificate))
+            && !chain.ChainStatus.Any(one => one.Status.HasFlag(X509ChainStatusFlags.NotSignatureValid));
     }
 }

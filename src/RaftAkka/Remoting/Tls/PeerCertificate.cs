@@ -1,0 +1,56 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace RaftAkka.Tls;
+
+/// <summary>The other side's certificate on one connection, with the CAs by which it was accepted.</summary>
+/// <param name="chain">The chain of the handshake.</param>
+/// <param name="acceptedBy">The credentials of the handshake.</param>
+/// <param name="store">Their successors.</param>
+internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy, TlsCredentialStore store)
+{
+    // Copies, because the handshake disposes of its certificates.
+    private readonly byte[][] _path = [.. chain.ChainElements.Select(element => element.Certificate.RawData)];
+    private TlsCredentials _acceptedBy = acceptedBy;
+    private TlsCredentials? _distrustedBy;
+
+    /// <summary>How messages call the certificate of the other side.</summary>
+    public static string Describe(X509Certificate2 certificate) =>
+        $"its certificate ({certificate.Subject}, serial number {certificate.SerialNumber})";
+
+    /// <summary>Calls a function with the certificate and its CAs, in that order.</summary>
+    public string? Judge(Func<IReadOnlyList<X509Certificate2>, string?> refusalOf)
+    {
+        var path = _path.Select(bytes => X509CertificateLoader.LoadCertificate(bytes)).ToList();
+        try
+        {
+            return refusalOf(path);
+        }
+        finally
+        {
+            path.ForEach(one => one.Dispose());
+        }
+    }
+
+    /// <summary>
+    /// Why changed files end the connection; null if it may stay. No date counts, because a renewal on the
+    /// other side does not reach an open connection. Call it at an interval, on one thread at a time.
+    /// </summary>
+    public string? Recheck() => store.Current is var current && current == _acceptedBy
+        ? null
+        : Judge(path => RefusalBy(current, path));
+
+    private string? RefusalBy(TlsCredentials current, IReadOnlyList<X509Certificate2> path)
+    {
+        if (path.Any(current.Revoked.Contains)) return $"{Describe(path[0])} is revoked";
+        if (current.Authorities.Anchor(path))
+        {
+            _acceptedBy = current;
+            return null;
+        }
+
+        // A file that is being written can end between two CAs, so two checks in a row must find the same.
+        var isLasting = current == _distrustedBy && store.IsUpToDate;
+        _distrustedBy = current;
+        return isLasting ? $"the CA of {Describe(path[0])} is no longer in raft.tls.authorities" : null;
+    }
+}
