@@ -44,7 +44,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
         var settings = RaftConfiguration.ClientSettings(config, file.Path);
         return new ClientFile(settings with { ReadFrom = target.ReadFrom ?? settings.ReadFrom }, config)
         {
-            Warnings = [.. file.Warnings, .. SettingWarnings.Of(config)],
+            Warnings = [.. file.Warnings],
         };
     }
 

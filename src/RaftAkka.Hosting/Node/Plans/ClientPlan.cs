@@ -19,5 +19,5 @@ internal sealed record ClientPlan(
     public string? ListenOn { get; init; }
 
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
-    public IEnumerable<string> Warnings => SourceWarnings.Concat(SettingWarnings.Of(Config));
+    public IEnumerable<string> Warnings => SourceWarnings;
 }

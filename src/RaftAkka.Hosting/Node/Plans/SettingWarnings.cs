@@ -4,7 +4,6 @@ using Akka.Event;
 using RaftAkka.Hocon;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
-using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Plans;
 
@@ -12,9 +11,9 @@ namespace RaftAkka.Hosting.Plans;
 internal static class SettingWarnings
 {
     /// <param name="config">The HOCON of all sources.</param>
-    /// <param name="server">The settings of the server; null for a client.</param>
-    public static IEnumerable<string> Of(Config config, RaftNodeSettings? server = null) =>
-        server is null ? [] : OfServer(config, server).Select(MessageText.Line);
+    /// <param name="server">The settings of the server.</param>
+    public static IEnumerable<string> Of(Config config, RaftNodeSettings server) =>
+        OfServer(config, server).Select(MessageText.Line);
 
     public static void Log(ActorSystem system, IEnumerable<string> warnings)
     {
