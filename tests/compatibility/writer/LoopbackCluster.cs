@@ -36,7 +36,9 @@ internal sealed class LoopbackCluster(string root, Func<IStateMachine> machine, 
     /// <summary>The ids of the running servers.</summary>
     public IReadOnlyList<string> Servers => [.. _nodes.Keys];
 
-    public RaftClient Client => _client ??= NewClient(keepAlive: TimeSpan.FromMilliseconds(200));
+    /// <summary>A lone server has it in its own system, where etcd's passwords do not keep it out.</summary>
+    public RaftClient Client => _client ??= NewClient(
+        keepAlive: TimeSpan.FromMilliseconds(200), Servers is [var only] ? only : ClientSystem);
 
     public ActorSystem SystemOf(string server) => _systems.TryGetValue(server, out var system)
         ? system
@@ -63,13 +65,14 @@ internal sealed class LoopbackCluster(string root, Func<IStateMachine> machine, 
         await SystemOf(server).ActorSelection("/user").ResolveOne(WaitMax);
     }
 
-    public RaftClient NewClient(TimeSpan keepAlive) => RaftClient.Start(SystemOf(ClientSystem), new()
-    {
-        Cluster = new ClusterId(name),
-        Seeds = [.. Servers.Select(AddressOf)],
-        Timeout = WaitMax,
-        KeepAliveInterval = keepAlive,
-    });
+    public RaftClient NewClient(TimeSpan keepAlive, string system = ClientSystem) =>
+        RaftClient.Start(SystemOf(system), new()
+        {
+            Cluster = new ClusterId(name),
+            Seeds = [.. Servers.Select(AddressOf)],
+            Timeout = WaitMax,
+            KeepAliveInterval = keepAlive,
+        });
 
     /// <summary>Waits until there is a leader, and all servers have applied its whole log.</summary>
     /// <returns>The leader, and the end of its log.</returns>
