@@ -29,7 +29,7 @@ internal static class ClusterPorts
             var (services, config) = (UnreadSecrets.ServicesOf(system), store.Client.Config);
             UnreadSecrets.Refuse(services, [UnreadSecrets.OfCluster], section, config, rule.Cure);
             UnreadSecrets.Refuse(services, section, config, rule.Cure);
-            TopLevelTls.Check(system, config, ClusterPlan.Section, rule);
+            TopLevelTls.Check(system, config, ClusterPlan.Section);
             if (plan.RequiresTls && open is [var port, ..] && TlsSettings.IsOn(system.Settings.Config))
                 throw new RaftConfigurationException(ClusterPlan.Owner, [
                     $"{port.Name} {port.Gap}, because Akka's own transport ignores raft.tls. Set "

@@ -21,7 +21,7 @@ internal static class JournalPorts
             OptOut = $"{rule.OptOut} (in that section, Tls:Enabled=false)",
         };
         UnreadSecrets.Refuse(UnreadSecrets.ServicesOf(application), own: null, config, rule.Cure);
-        TopLevelTls.Check(application, config, plugin, rule with { OptOut = $"{plugin}.tls.enabled = off" });
+        TopLevelTls.Check(application, config, plugin);
         ApplicationPorts.Watch(application, config);
         return plan with { Tls = rule };
     }

@@ -46,6 +46,7 @@ public sealed class OpenPortTests : IDisposable
 
     [Theory]
     [InlineData(AtTop, false, "", $"Raft's port, which would have no TLS. Move it to {OfGroups}")]
+    [InlineData(AtTop, false, "akka.raft-cluster.require-tls = off", $"set {OfGroups}.enabled = off.")]
     [InlineData($"{AtTop} {OfGroups}", false, "", "Akka's own transport ignores raft.tls")]
     [InlineData(OfGroups, false, $"{AtTop}.revoked = ca.crl", $"has no effect. Move it to {OfGroups}.")]
     [InlineData("", false, $"{OfGroups}.certificate = instance.pem", "raft.tls.enabled is not")]

@@ -17,15 +17,14 @@ internal static class TopLevelTls
     /// <param name="application">The application's actor system.</param>
     /// <param name="ofGroup">The group's HOCON.</param>
     /// <param name="path">The section in which the user writes that.</param>
-    /// <param name="rule">The group's rule.</param>
     /// <exception cref="RaftConfigurationException">A setting at the top level misses the group.</exception>
-    public static void Check(ActorSystem application, Config ofGroup, string path, TlsRule rule)
+    public static void Check(ActorSystem application, Config ofGroup, string path)
     {
-        if (MistakeOf(application, TlsSettings.From(ofGroup), path, rule) is { } mistake)
+        if (MistakeOf(application, ofGroup, path) is { } mistake)
             throw new RaftConfigurationException($"The actor system '{application.Name}'", [mistake]);
     }
 
-    private static string? MistakeOf(ActorSystem application, TlsSettings? group, string path, TlsRule rule)
+    private static string? MistakeOf(ActorSystem application, Config ofGroup, string path)
     {
         var config = application.Settings.Config;
         if (TlsSettings.UnusedKey(config) is { } key)
@@ -34,11 +33,13 @@ internal static class TopLevelTls
 
         var isUsed = RemotingPorts.HasOwnTransport(application);
         var setting = top.HasSecret ? "secret" : "tls";
-        if (group is null)
-            return isUsed || rule.HasOptedOut
+
+        // RequireTls = false is no way out, because it may be older than the attempt to turn TLS on.
+        if (TlsSettings.From(ofGroup) is not { } group)
+            return isUsed || TlsSettings.IsTurnedOff(ofGroup)
                 ? null
                 : $"raft.{setting} {AtTop} does not apply to Raft's port, which would have no TLS. Move "
-                    + $"it to {path}.{setting}. If it is meant for something else, set {rule.OptOut}.";
+                    + $"it to {path}.{setting}. If it is meant for something else, set {path}.tls.enabled = off.";
 
         // A revoked certificate needs only one port that still accepts it.
         if (!top.Authorities.Intersect(group.Authorities).Any()) return null;
