@@ -65,7 +65,8 @@ internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggin
         await AdoptRulesAsync(leases).ConfigureAwait(false);
     }
 
-    // A leader of 0.8.0 refuses that until every server has told its release.
+    // The first erase or reminder then does not need an answer from every server. A leader of 0.8.0 refuses
+    // the level until every server has told its release.
     private async Task AdoptRulesAsync(LeaseStore leases)
     {
         while (!leases.IsDisposed)
@@ -81,7 +82,7 @@ internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggin
             }
             catch (RaftClientException e)
             {
-                log.Debug("The journal is not ready for reminders and projections yet: {0}", e.Message);
+                log.Debug("The journal has not adopted feature level 2 yet: {0}", e.Message);
             }
 
             await Task.Delay(RetryDelay).ConfigureAwait(false);

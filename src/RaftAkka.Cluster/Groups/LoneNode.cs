@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence;
 using RaftAkka.Settings;
@@ -29,11 +30,11 @@ internal static class LoneNode
         if (ApplicationEnvironment.IsDeployed(system))
             throw new RaftConfigurationException(ClusterPlan.Owner, [
                 "The list of servers is missing, and the environment is "
-                + $"{ApplicationEnvironment.NameOf(system)}. "
-                + "Each instance would keep a journal of its own. Give WithRaftCluster the addresses of the "
-                + "servers, for example in RaftCluster:Servers. A single instance lists itself, such as "
-                + "127.0.0.1:4051, and keeps its data. For development, set DOTNET_ENVIRONMENT=Development. "
-                + "In a test, add WithExtension<JournalTestKitProvider>().",
+                + $"{ApplicationEnvironment.NameOf(system)}. Each instance would keep a journal of its own. "
+                + $"List the servers' addresses in {PlaceOfServers(system)}, and give them a secret. A "
+                + "single instance lists itself, such as 127.0.0.1:4051, and keeps its data. For "
+                + "development, set DOTNET_ENVIRONMENT=Development. In a test, add "
+                + "WithExtension<JournalTestKitProvider>().",
             ]);
 
         // These defaults would hide the values of a file.
@@ -42,4 +43,9 @@ internal static class LoneNode
             ? DevelopmentSettings
             : Config.Empty;
     }
+
+    private static string PlaceOfServers(ActorSystem system) =>
+        system.Settings.Setup.Get<SectionCheck>() is { HasValue: true } section
+            ? $"{section.Value.Path}:Servers"
+            : $"the call of WithRaftCluster, or in {ClusterPlan.Section}.servers";
 }

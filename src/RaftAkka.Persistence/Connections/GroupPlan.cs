@@ -167,8 +167,8 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
             mistakes.Add(
                 $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
-                + "and its volume. If all volumes are lost, set backup.restore = latest, or set "
-                + "auto-initialize = on to begin an empty journal.");
+                + "and its volume. If all volumes are lost, set backup.restore = latest. For a first start, "
+                + "remove auto-initialize.");
     }
 
     private static SettingValues OfServer(string directory, bool isEmbedded)

@@ -17,19 +17,17 @@ internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
 
     private static readonly TimeSpan LifetimeMax = TimeSpan.FromDays(7);
 
-    private readonly ServerList _servers = new(settings.Servers);
+    private readonly bool _hasDnsNames = new ServerList(settings.Servers).DnsNames.Count > 0;
 
     // Two servers that each see only a part of the DNS records would bootstrap two clusters.
     private bool IsPossible =>
-        settings.Founder is FounderKind.Servers or FounderKind.Application && _servers.DnsNames.Count == 0;
+        settings.Founder is FounderKind.Servers or FounderKind.Application && !_hasDnsNames;
 
-    // A single server of an application is on loopback in production, too. Other servers with raft.servers
-    // promise to wait for init.
+    // Other servers with raft.servers promise to wait for init, whose result their programs may use.
     private bool IsImplied => settings switch
     {
         { Servers.Count: 0 } => !isDeployed || settings.Members.All(IsLocal),
-        { Founder: FounderKind.Application } =>
-            !isDeployed || (_servers.Listed.Count > 1 && _servers.Listed.All(Addresses.IsLoopback)),
+        { Founder: FounderKind.Application } => !isDeployed || settings.IsTrial,
         _ => false,
     };
 
@@ -44,7 +42,7 @@ internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
         {
             null => IsPossible ? $"In place of that command, you can {cure}" : "",
             _ when !IsPossible => $"{Setting} does not count, because "
-                + (_servers.DnsNames.Count > 0 ? "the servers come from dns:." : "AutoInitialize is false."),
+                + (_hasDnsNames ? "the servers come from dns:." : "AutoInitialize is false."),
             var text => $"Its permit '{MessageText.Line(text)}' {FaultOf(text, now)}. For a new one, {cure}",
         };
     }

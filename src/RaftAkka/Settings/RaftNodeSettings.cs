@@ -67,6 +67,12 @@ public sealed record RaftNodeSettings
     /// </summary>
     internal bool BeginsAsAfterLoss { get; init; }
 
+    /// <summary>
+    /// Whether there are several servers, all on loopback, which only try a cluster out. A single one may be in
+    /// production.
+    /// </summary>
+    internal bool IsTrial => Seeds is { Count: > 1 } all && all.All(Addresses.IsLoopback);
+
     /// <summary>The seeds of a client in this server's process.</summary>
     internal IReadOnlyList<string> Seeds =>
         [.. Members.Select(member => member.Address).Union(new ServerList(Servers).Seeds)];

@@ -32,6 +32,7 @@ public static class Migration
         {
             options.DataDirectory = dataDirectory;
             options.Servers.Add(servers);
+            options.SecretFile = "cluster.secret";   // From 'raftakka-journal secret'.
             options.Cluster = "journal";   // The cluster id that the import has stored.
             options.Journal = journal => journal.AddWriteEventAdapter<Tagger>("tagger", [typeof(Deposited)]);
         });

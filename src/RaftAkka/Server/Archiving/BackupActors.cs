@@ -3,7 +3,6 @@ using Akka.Event;
 using RaftAkka.Backups;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
@@ -87,7 +86,7 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
             Watch = watch,
             Silent = Silent,
             Folder = Folder,
-            NeedsOtherDisk = IsDeployed && !IsTrial(),
+            NeedsOtherDisk = IsDeployed && !settings.IsTrial,
         };
         Stop = start(Props.Create(() => new BackupStop(context, this)), "backup-finish");
         _loan = new SnapshotLoan(WaitMax, _stopping.Token);
@@ -101,15 +100,6 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
     {
         target.Dispose();
         _stopping.Dispose();
-    }
-
-    // Several servers on loopback only try a cluster out. A single one may be in production.
-    private bool IsTrial()
-    {
-        List<string> addresses = settings.Servers.Count > 0
-            ? [.. new ServerList(settings.Servers).Listed]
-            : [.. settings.Members.Select(member => member.Address)];
-        return addresses.Count > 1 && addresses.TrueForAll(Addresses.IsLoopback);
     }
 
     /// <summary>

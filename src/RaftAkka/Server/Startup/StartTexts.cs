@@ -62,7 +62,7 @@ internal static class StartTexts
         + "restored server has sent, start that server, or empty this directory and restore again.";
 
     public static string AreMissing(string target) =>
-        $"backup.restore is set, but {target} has no backups of this group, so a new cluster begins empty. "
+        $"backup.restore is set, but {target} has no backups of this group, so there is nothing to restore. "
         + "Unless this is the first start, stop all servers, and check the target.";
 
     public static string AreRequired(string target, GroupName group) =>

@@ -45,7 +45,7 @@ public sealed class FoundingPermitTests
     [InlineData("127.0.0.{1..3}:1", true), InlineData("127.0.0.1:1", false), InlineData("n{1..3}:1", false)]
     public void A_deployed_application_needs_none_with_several_servers_on_loopback(string list, bool isValid)
     {
-        var settings = Listed with { Servers = [list], Founder = FounderKind.Application };
+        var settings = Listed with { Members = [], Servers = [list], Founder = FounderKind.Application };
 
         Assert.Equal(isValid, new FoundingPermit(settings, isDeployed: true).IsValid(Noon));
         Assert.True(new FoundingPermit(settings, isDeployed: false).IsValid(Noon));
