@@ -1,4 +1,4 @@
-# Makes the servers of compose.yaml a journal of Akka.Persistence. In this directory:
+# Makes the servers of compose.yaml a journal of Akka.Persistence. Create its secret, and then, in this directory:
 #   podman compose -p journal -f compose.yaml -f compose-journal.yaml up -d
 #   podman compose -p journal exec n1 raftakka-journal init     # Once, for a new cluster.
 #   podman compose -p journal exec n1 raftakka-journal ids

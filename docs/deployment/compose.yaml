@@ -1,7 +1,8 @@
-# Three servers in containers. Build the image first (see Containerfile), then:
-#   podman compose -f docs/deployment/compose.yaml up -d
-#   podman compose -f docs/deployment/compose.yaml exec n1 raftakka init     # Once, for a new cluster.
-#   podman compose -f docs/deployment/compose.yaml exec n1 raftakka status
+# Three servers in containers. Build the image first (see Containerfile), then, in this directory:
+#   (umask 077; echo "RAFTAKKA_SECRET=$(podman run --rm raftakka secret)" >.env)   # Once. The secret turns on TLS.
+#   podman compose up -d
+#   podman compose exec n1 raftakka init     # Once, for a new cluster.
+#   podman compose exec n1 raftakka status
 # For a journal of Akka.Persistence, add compose-journal.yaml.
 
 x-server: &server
@@ -10,7 +11,9 @@ x-server: &server
   stop_grace_period: 10s
   mem_limit: 1g             # The heap gets 75%, and the store refuses new data at about 210 MiB. Raise it for more.
   ulimits: { nofile: 65536 }
-  environment: { RAFTAKKA_CONFIG: /etc/raftakka/node.conf }
+  environment:
+    RAFTAKKA_CONFIG: /etc/raftakka/node.conf
+    RAFTAKKA_SECRET: ${RAFTAKKA_SECRET:?Create the file .env, as the top of compose.yaml shows.}
 
 x-settings: &settings "./compose.conf:/etc/raftakka/node.conf:ro,z"
 

@@ -2,6 +2,7 @@
 #   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop -p:ContainerImageTag=1.0.0
 # Before you apply this file, create the secret, which turns on TLS between the instances:
 #   raftakka-journal secret | kubectl create secret generic shop-secret --from-file=secret=/dev/stdin
+# For a new cluster, also enter a date in initialize-until below.
 # The private port is only on each pod's loopback: kubectl port-forward shop-0 5100
 
 apiVersion: v1
@@ -17,8 +18,9 @@ data:
       # A pod never starts without its volume, so an empty one is a lost one.
       healing.replace-empty = on
     }
-  # Set it to "false" after the first start, so that the loss of all volumes cannot look like a first start.
-  auto-initialize: "true"
+  # For the first start, enter tomorrow's date as YYYY-MM-DD. Empty pods create a cluster only through that day, in UTC.
+  # So the date can stay: later, pods that have lost all volumes wait, and never serve an empty shop.
+  initialize-until: ""
   # Set it to s3://BUCKET/PREFIX, and give the pods access to that bucket. Empty means no backups.
   backup-target: ""
 ---
@@ -185,9 +187,9 @@ spec:
             - { name: DOTNET_GCHeapHardLimitPercent, value: "0x32" }
             # By default, glibc keeps freed memory in up to eight arenas for each core.
             - { name: MALLOC_ARENA_MAX, value: "2" }
-            - name: RaftCluster__AutoInitialize
+            - name: RaftCluster__InitializeUntil
               valueFrom:
-                configMapKeyRef: { name: shop-settings, key: auto-initialize }
+                configMapKeyRef: { name: shop-settings, key: initialize-until }
             - name: RaftCluster__BackupTarget
               valueFrom:
                 configMapKeyRef: { name: shop-settings, key: backup-target }

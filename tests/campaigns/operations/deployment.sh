@@ -30,9 +30,16 @@ mkdir -p /run/secrets/{raftakka,shop}
 
 # The volume is at /var/lib/raftakka in all cases, because this machine may have no /data to mount it on.
 move_volume() { sed -i 's#= /data#= /var/lib/raftakka#' "/etc/raftakka/$1"; }
+day() { date --utc --date "$1" +%F; }
 words_after() { sed -n "s/^ *$1//p" "$files/$2" | tr -d '[]",'; }
 variables_of_pod() { sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/\1=\2/p' "$files/$1" | tr -d '"'; }
 variables_of_unit() { words_after Environment= "$1" | sed 's#%d#/run/secrets/shop#'; }
+
+# run_init_of_unit FILE: runs the command in that unit's comment on the first machine.
+run_init_of_unit() {
+  eventually ip netns exec n1 env "PATH=/opt/raftakka:/opt/raftakka-journal:$PATH" \
+    $(sed -n 's/^#   \(.* init .*\)/\1/p' "$files/$1" | sed 's#/etc/[a-z]*/secret#/run/secrets/shop/secret#')
+}
 
 # check_unit FILE: systemd rates its exposure from 0 to 10, and the threshold is in tenths.
 check_unit() {
@@ -57,7 +64,9 @@ inside() { ip netns exec n1 env "SERVICE=$service" RAFTAKKA_CONFIG=/etc/raftakka
 IFS=: read -r source target _ < <(words_after 'x-settings: &settings ' compose.yaml)
 cp "$files/$source" "$target"
 move_volume node.conf
-for n in 1 2 3; do contain "$n" "n$n" "compose$n" /opt/raftakka/raftakka $(words_after CMD Containerfile); done
+of_compose="$(sed -n 's/^ *\(.*\): ${RAFTAKKA_SECRET:.*/\1/p' "$files/compose.yaml")=$(cat /run/secrets/raftakka/secret)"
+variables=$of_compose
+for n in 1 2 3; do contain "$n" "n$n" "compose$n" $variables /opt/raftakka/raftakka $(words_after CMD Containerfile); done
 inside init
 ready 1 2 3
 inside put greeting hello
@@ -120,7 +129,7 @@ members=$(for n in 0b 1 2; do echo "{ id = raftakka-$n, address = \"raftakka-${n
 echo "raft { cluster-id = demo, data-directory = /var/lib/raftakka/raft, members = [$members] }" >/etc/raftakka/old.conf
 for place in 1:0b 2:1 4:2; do
   id=${place#*:}
-  contain "${place%:*}" "raftakka-${id%b}" "pod${id%b}" $variables \
+  contain "${place%:*}" "raftakka-${id%b}" "pod${id%b}" $variables "RaftNode__InitializeUntil=$(day tomorrow)" \
     /opt/raftakka/raftakka node /etc/raftakka/old.conf --id "raftakka-$id"
 done
 admin put greeting before
@@ -139,6 +148,7 @@ check_unit raftakka.service
 variables=$(variables_of_unit raftakka.service)
 echo 'raft { cluster-id = demo, id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
 contain 1 n1 service $variables $(words_after ExecStart= raftakka.service)
+run_init_of_unit raftakka.service
 eventually inside put --seed n1:4051 greeting hello
 stop 1
 ok "raftakka.service"
@@ -149,9 +159,9 @@ journal() { eventually ip netns exec n1 env $variables /opt/raftakka-journal/raf
 
 cp "$files/$source" "$target"
 move_volume node.conf
-variables=""
+variables=$of_compose
 for n in 1 2 3; do
-  contain "$n" "n$n" "journal$n" CLUSTER_ID=journal \
+  contain "$n" "n$n" "journal$n" $variables CLUSTER_ID=journal \
     "/opt/raftakka-journal/$(words_after entrypoint:. compose-journal.yaml)" $(words_after command: compose-journal.yaml)
 done
 journal init
@@ -163,6 +173,7 @@ ok "compose-journal.yaml"
 echo 'raft { id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
 variables=$(variables_of_unit raftakka.service)
 contain 1 n1 journal-service $variables $(words_after ExecStart= raftakka-journal.conf)
+journal init
 journal last-offset
 stop 1
 ok "raftakka-journal.conf"
@@ -181,9 +192,11 @@ probe() {
   curl --silent --noproxy '*' --fail-with-body "http://10.0.0.$1:8080$(sed -n "/$2Probe:/{n; s/.*path: \(.*\),.*/\1/p}" "$manifest")"
 }
 
-# copy N AUTO_INITIALIZE
+permit=$(grep -B 2 'key: initialize-until' "$manifest" | sed -n 's/^ *- name: //p')
+
+# copy N [INITIALIZE_UNTIL]
 copy() {
-  contain "$1" "shop-$(($1 - 1))" "shop$1" "SERVICE=$service" $variables "RaftCluster__AutoInitialize=$2" \
+  contain "$1" "shop-$(($1 - 1))" "shop$1" "SERVICE=$service" $variables "$permit=${2:-}" \
     env --chdir /opt/shop ./Shop
 }
 
@@ -197,25 +210,49 @@ check_ports() {
     fail "the private port has no reasons"
 }
 
-for n in 1 2; do copy "$n" true; done
+call() { curl --silent --noproxy '*' --fail-with-body -X "$1" "http://10.0.0.$2:8080/$3"; }
+is_waiting() { ip netns exec "n$1" curl --silent --noproxy '*' 127.0.0.1:5100/raft/health | grep InitializeUntil; }
+
+# All three instances run, say what they wait for, and answer no request. With a permit, they need about 5 s to be ready.
+check_waiting() {
+  local n
+  for n in 1 2 3; do eventually is_waiting "$n"; done
+  sleep 15
+  for n in 1 2 3; do
+    probe "$n" liveness >/dev/null || fail "a waiting instance is not live"
+    if probe "$n" readiness >/dev/null; then fail "an empty instance is ready without a permit"; fi
+  done
+  if call GET 1 orders >/dev/null; then fail "an empty instance lists its orders"; fi
+}
+
+for n in 1 2; do copy "$n" "$(day tomorrow)"; done
 for n in 1 2; do eventually probe "$n" startup; done
 probe 1 liveness >/dev/null || fail "a copy without a quorum is not live"
 if probe 1 readiness >/dev/null; then fail "a copy is ready before all three run"; fi
-for n in 3 4; do copy "$n" true; done
+for n in 3 4; do copy "$n" "$(day tomorrow)"; done
 for n in 1 2 3 4; do eventually probe "$n" readiness; done
 check_ports 1
+call PUT 1 'orders/apples?amount=30' >/dev/null
 stop 4
 for n in 3 2 1; do
   stop "$n"
   [ "$n" != 2 ] || rm -r "$work/shop2"
-  copy "$n" false
+  copy "$n"
   eventually probe "$n" readiness
 done
 for n in 1 2 3; do crash "$n"; done
-for n in 1 2 3; do copy "$n" false; done
+for n in 1 2 3; do copy "$n"; done
 for n in 1 2 3; do eventually probe "$n" readiness; done
-for n in 1 2 3; do stop "$n"; done
+eventually call GET 2 orders/apples
+for n in 1 2 3; do crash "$n"; done
 ok "kubernetes-application.yaml: a first start, a fourth copy, a rollout, a lost volume, and a crash of all"
+
+# The manifest names no backup target, so nothing tells this from a first start.
+rm -r "$work"/shop?
+for n in 1 2 3; do copy "$n" "$(day yesterday)"; done
+check_waiting
+for n in 1 2 3; do stop "$n"; done
+ok "kubernetes-application.yaml: after the loss of all volumes, a forgotten date creates no empty cluster"
 
 check_unit application.service
 sed -n 's/^#   \(raft {\)/\1/p' "$files/application.service" >/etc/shop/node.conf
@@ -224,7 +261,9 @@ for n in 1 2 3; do
   contain "$n" "shop$n" "unit$n" $variables env --chdir "$(words_after WorkingDirectory= application.service)" \
     $(words_after ExecStart= application.service)
 done
+check_waiting
+run_init_of_unit application.service
 for n in 1 2 3; do eventually probe "$n" readiness; done
 check_ports 1
 for n in 1 2 3; do stop "$n"; done
-ok "application.service"
+ok "application.service, which waits for init"

@@ -138,6 +138,7 @@ use "$shop"
 sed -n '/^---/q; /^    /p' "$manifest" >"$work/shop.conf"
 options=(--volume "$work/shop.conf:/etc/shop/node.conf:ro" --env SERVICE=nodes)
 options+=($(sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/--env \1=\2/p' "$manifest" | tr -d '"'))
+options+=(--env "RaftCluster__InitializeUntil=$(date --utc --date tomorrow +%F)")
 call() { curl --silent --noproxy '*' --fail-with-body -X "$1" "http://10.0.0.$2:8080/$3"; }
 for n in 1 2 3; do contain "$n" "shop-$((n - 1))" "shop$n" $entrypoint $command; done
 for n in 1 2 3; do eventually call GET "$n" ready; done
