@@ -21,8 +21,8 @@ data:
   # For the first start, enter tomorrow's date as YYYY-MM-DD. Empty pods create a cluster only through that day, in UTC.
   # So the date can stay: later, pods that have lost all volumes wait, and never serve an empty shop.
   initialize-until: ""
-  # Set it to s3://BUCKET/PREFIX, and give the pods access to that bucket. Empty means no backups.
-  backup-target: ""
+  # Set it, and give the pods access to that bucket. Without it, there are no backups.
+  # backup-target: s3://BUCKET/PREFIX
 ---
 # Gives each instance a name. The instances need each other's names before they are ready.
 apiVersion: v1
@@ -192,7 +192,7 @@ spec:
                 configMapKeyRef: { name: shop-settings, key: initialize-until }
             - name: RaftCluster__BackupTarget
               valueFrom:
-                configMapKeyRef: { name: shop-settings, key: backup-target }
+                configMapKeyRef: { name: shop-settings, key: backup-target, optional: true }
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
