@@ -70,22 +70,22 @@ public sealed class TemplateTests(PackedFeed feed)
     }
 
     [Fact]
-    public async Task A_new_application_with_servers_needs_tls_and_asks_for_a_retry_without_a_quorum()
+    public async Task A_new_application_names_a_missing_secret_and_asks_for_a_retry_without_a_quorum()
     {
         var folder = NewApplication("Lonely", inPlaceOfNuGetOrg: feed.Downloaded);
         feed.RunDotNet("build", Path.Combine(folder, "app"), "-m:1");
         var servers = FreePorts.Find(3).Select(port => $"127.0.0.1:{port}").ToList();
         string[] settings =
             [$"--RaftCluster:Servers={string.Join(',', servers)}", $"--RaftCluster:Address={servers[0]}"];
-        using (var open = Run(folder, payWithin: "01:00:00", settings))
+        using (var refused = Run(folder, payWithin: "01:00:00", [.. settings, "--RaftCluster:SecretFile=x"]))
         {
-            var ended = await open.EndedAsync(WaitMax);
+            var ended = await refused.EndedAsync(WaitMax);
             Assert.Equal(2, ended.Status);
-            Assert.Contains("raftakka secret", ended.Error, StringComparison.Ordinal);
+            Assert.Contains("secret-file cannot be read", ended.Error, StringComparison.Ordinal);
             Assert.DoesNotContain("   at ", ended.Out + ended.Error, StringComparison.Ordinal);
         }
 
-        using var alone = Run(folder, payWithin: "01:00:00", [.. settings, "--RaftCluster:RequireTls=false"]);
+        using var alone = Run(folder, payWithin: "01:00:00", settings);
         using var http = await ClientOfAsync(alone);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("ready")).StatusCode);
 

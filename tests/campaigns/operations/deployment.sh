@@ -225,6 +225,20 @@ check_waiting() {
   if call GET 1 orders >/dev/null; then fail "an empty instance lists its orders"; fi
 }
 
+# check_refusal TEXT VARIABLE: without that variable, an instance ends with one message.
+check_refusal() {
+  local status=0
+  contain 1 shop-0 refused "SERVICE=$service" $variables env --chdir /opt/shop --unset "$2" timeout 120 ./Shop
+  wait "${nodes[1]}" || status=$?
+  [ "$status" = 2 ] && grep -F "$1" "$work/refused.log" >/dev/null && ! grep '^ *at ' "$work/refused.log" >/dev/null ||
+    fail "the refusal '$1' has ended with status $status, or with a stack trace"
+  rm -r "$work"/refused*
+}
+
+check_refusal 'raftakka secret' RaftCluster__SecretFile
+check_refusal 'Servers' RaftCluster__ConfigFile
+ok "the template refuses a start without the secret or without the servers"
+
 for n in 1 2; do copy "$n" "$(day tomorrow)"; done
 for n in 1 2; do eventually probe "$n" startup; done
 probe 1 liveness >/dev/null || fail "a copy without a quorum is not live"

@@ -15,7 +15,7 @@ var builder = WebApplication.CreateBuilder(args);
 builder.ExitOnConfigurationError();   // With one message and the status 2, and without a stack trace.
 
 // The section RaftCluster has the RaftClusterOptions, such as Servers, Secret and BackupTarget.
-// Without Servers, this instance is a cluster of its own, for development.
+// In Development, an instance without Servers is a cluster of its own.
 // The election timeouts in appsettings.json outlast the garbage collections of an overloaded instance.
 // CacheBytesMax keeps 2 MiB of the log in memory instead of 32. Raise it for very large events.
 var viewDirectory = Path.Combine(builder.Configuration["RaftCluster:DataDirectory"]?.Trim() ?? "", "views");
