@@ -12,6 +12,7 @@ using Akka.Persistence;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
 using RaftAkka.Cluster;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Projections;
@@ -128,10 +129,11 @@ public sealed class InspectedJournalTests : IDisposable
         await host.StartAsync().WaitAsync(Patience.Limit);
         var wallets = host.Services.GetRequiredService<IAggregateClient<Wallet>>();
 
-        var refusal = await Assert.ThrowsAnyAsync<Exception>(
+        var refusal = await Assert.ThrowsAsync<AggregateCallException>(
             () => wallets.ExecuteAsync("ann", new Deposit()).WaitAsync(Patience.Limit));
 
         Assert.Contains(Refusal, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(AggregateFailure.Faulted, refusal.Failure);
         Assert.Equal(0, await wallets.QueryAsync("ann", new GetBalance()));
         await host.StopAsync();
     }
@@ -204,7 +206,7 @@ public sealed class InspectedJournalTests : IDisposable
     {
         var (reminders, news) = (RaftReminders.Get(system), Recipient.Actor("news"));
         reminders.Register("news", system.ActorOf(dsl => dsl.ReceiveAny((_, _) => _ran.Enqueue("reminder"))));
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => reminders.ScheduleUnlessExistsAsync(news, "now", "Hello", TimeSpan.Zero));
         Assert.Contains(Refusal, refusal.Message, StringComparison.Ordinal);
         await AssertEmptyAndReadOnlyAsync(actors.Get<Counter>());

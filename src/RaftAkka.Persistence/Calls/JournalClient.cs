@@ -38,10 +38,15 @@ internal sealed class JournalClient(
     /// <summary>Says why this process must not send a request now; null if it may.</summary>
     public Func<JournalRequest, string?> Refusal { get; init; } = _ => null;
 
-    /// <exception cref="InvalidOperationException">There is a <see cref="Refusal"/>.</exception>
+    /// <exception cref="CommandNotAppliedException">A command has a <see cref="Refusal"/>.</exception>
+    /// <exception cref="InvalidOperationException">A query has one.</exception>
     public void RefuseUnlessAllowed(JournalRequest request)
     {
-        if (Refusal(request) is { } reason) throw new InvalidOperationException(reason);
+        if (Refusal(request) is not { } reason) return;
+
+        throw request is JournalCommand
+            ? new CommandNotAppliedException(reason) { Kind = FailureKind.Permanent }
+            : new InvalidOperationException(reason);
     }
 
     /// <param name="command">The request.</param>
