@@ -111,9 +111,9 @@ public sealed class ApplicationPageTests : IDisposable
 
         // That is all that the others see of an instance whose Akka port is blocked.
         var store = RaftLeases.Get(shop.SystemOf(0)).Store;
-        await store.Client.PutAsync($"{store.Prefix}#cluster/shop/nodes/akka.tcp://shop@127.0.0.1:1#7", "2");
+        await store.Client.PutAsync($"{store.Prefix}#cluster/shop/nodes/akka.tcp://shop@127.0.0.1:2#7", "2");
 
-        await shop.AwaitFindingAsync("The instance 127.0.0.1:1 is not in the Akka cluster");
+        await shop.AwaitFindingAsync("The instance 127.0.0.1:2 is not in the Akka cluster");
         Assert.Contains(
             "not joined", (await shop.GetAsync("overview"))["instances"]!.AsArray().Select(
                 one => (string?)one!["state"]));
