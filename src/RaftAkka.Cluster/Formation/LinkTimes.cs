@@ -57,6 +57,9 @@ internal static class LinkTimes
             {Marker} = on
             akka.remote.retry-gate-closed-for = 500 ms
             akka.remote.dot-netty.tcp.applied-adapters = [raft-lasting]
+
+            # Akka times this with the calendar clock, and then quarantines. The adapter has its own limit.
+            akka.remote.initial-system-message-delivery-timeout = 36500 d
             {Detector}.acceptable-heartbeat-pause = {(long)PauseOf(config, provider).TotalMilliseconds} ms
             {(keepsInterval ? "" : $"{Detector}.heartbeat-interval = 1 s")}
             """);

@@ -23,8 +23,8 @@ namespace RaftAkka.Tcp;
 /// </remarks>
 internal sealed class LastingAssociations : Transport
 {
-    /// <summary>Akka tries for this long to deliver a system message.</summary>
-    private const string OutageMaxKey = "akka.remote.initial-system-message-delivery-timeout";
+    /// <summary>By default, plain Akka tries for this long to deliver a system message.</summary>
+    private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(3);
 
     private readonly Transport _inner;
     private readonly LastingPeers _peers;
@@ -36,8 +36,7 @@ internal sealed class LastingAssociations : Transport
     {
         (_inner, System, Config) = (inner, system, inner.Config);
         _log = Logging.GetLogger(system, typeof(LastingAssociations));
-        _peers = new LastingPeers(
-            system.Settings.Config.GetTimeSpan(OutageMaxKey), () => system.Scheduler.MonotonicClock);
+        _peers = new LastingPeers(OutageMax, () => system.Scheduler.MonotonicClock);
     }
 
     public override string SchemeIdentifier => _inner.SchemeIdentifier;
