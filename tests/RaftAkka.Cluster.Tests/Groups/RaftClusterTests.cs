@@ -107,6 +107,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
             akka.loglevel = ERROR
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             akka.raft-cluster { {{Patience.Calls}} }
+            akka.raft-cluster { servers = "127.0.0.1:{{FreePorts.Find(1)[0]}}", {{Permit.Hocon}} }
             akka.raft-cluster.data-directory = "{{_folder.Path.Replace('\\', '/')}}"
             akka.raft-cluster.config-file = "{{_folder["raft.conf"].Replace('\\', '/')}}"
             """).WithFallback(PatientApplication.Journal).WithFallback(RaftCluster.DefaultConfiguration()));
