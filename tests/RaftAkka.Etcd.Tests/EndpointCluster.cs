@@ -38,6 +38,8 @@ public class EndpointCluster : IAsyncLifetime
 
     internal Action<EtcdOptions>? Configure { get; init; }
 
+    internal Func<Protocol.IStateMachine> Machine { get; init; } = () => new KeyValueMachine();
+
     /// <summary>What the servers restore from an empty backup target; null for no target.</summary>
     internal string? Restores { get; init; }
 
@@ -190,7 +192,7 @@ public class EndpointCluster : IAsyncLifetime
                 for (var at = 0; at < _hosts.Length; at++) raft.Members[$"n{at}"] = $"127.0.0.1:{_ports[at]}";
                 raft.DataDirectory = Path.Combine(_directory, $"n{server}");
                 raft.ConfigFile = Path.Combine(_directory, "raft.conf");
-                raft.StateMachine = () => new KeyValueMachine();
+                raft.StateMachine = Machine;
                 if (Restores is not null)
                     (raft.BackupTarget, raft.BackupRestore) =
                         (Directory.CreateDirectory(PathOf("backups")).FullName, Restores);

@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Etcd.Tests;
@@ -65,9 +66,44 @@ public sealed class NativePortTests : IAsyncLifetime
         Assert.All(status.Servers, server => Assert.Empty(server.Status!.Problems));
     }
 
+    [Fact]
+    public async Task Passwords_reach_a_snapshot_at_once_so_that_a_restart_begins_with_them()
+    {
+        await _cluster.Connect().EnableAuthAsync();
+
+        await Within.Eventually(
+            "each server has a snapshot", () => _cluster.Raft.StatusAsync(Patience.Limit),
+            status => status.Servers.All(server => server.Status?.SnapshotIndex.Value > 0));
+    }
+
+    [Fact]
+    public async Task A_machine_around_the_store_cannot_turn_passwords_on_without_TLS()
+    {
+        var wrapped = new EndpointCluster { Machine = () => new AroundStore() };
+        await wrapped.InitializeAsync();
+
+        var refusal = await Record.ExceptionAsync(() => wrapped.Connect().EnableAuthAsync());
+        await wrapped.DisposeAsync();
+
+        Assert.Contains("Give all servers a secret", refusal?.Message, StringComparison.Ordinal);
+    }
+
     private RaftClient Outsider() => RaftClient.Start(_system, Patience.ForClient(new()
     {
         Cluster = new(_cluster.Name),
         Seeds = [_cluster.NativeAddressOf(0), _cluster.NativeAddressOf(1)],
     }));
+
+    private sealed class AroundStore : IStateMachine
+    {
+        private readonly KeyValueMachine _store = new();
+
+        public ReadOnlyMemory<byte> Apply(in CommittedCommand command) => _store.Apply(command);
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _store.Query(query);
+
+        public ISnapshotSource CaptureSnapshot() => _store.CaptureSnapshot();
+
+        public void RestoreSnapshot(Stream snapshot) => _store.RestoreSnapshot(snapshot);
+    }
 }

@@ -7,9 +7,11 @@ using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.KeyValue;
 using RaftAkka.Memory;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Etcd.Calls;
 
@@ -23,6 +25,7 @@ internal sealed class Backend : IAsyncDisposable
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     private readonly MemoryPlan _plan;
+    private readonly Func<bool> _guardsNativePort;
     private readonly CancellationTokenSource _stopping = new();
     private readonly RateLimit _failures =
         new(1, TimeSpan.FromSeconds(1), () => TimeSpan.FromMilliseconds(Environment.TickCount64));
@@ -45,6 +48,9 @@ internal sealed class Backend : IAsyncDisposable
         var group = RaftHost.Of(system).Groups[server.Group.Value];
         Records = new EndpointRecords(Client, group);
         Auth = new Authenticator(Records, options, group, log);
+        var tls = TlsSettings.From(system.Settings.Config);
+        _guardsNativePort = () => group.Guard is KeyValueMachine
+            || tls is not null && (tls.HasSecret || (group.Access ?? tls.Access).HasPolicy);
         (Alarms, Urls) = (new Alarms(Records, group, Member), new ClientUrls(this));
         Jump = new RevisionJump(this, group);
         (System, Server, MemberMetrics) = (system, server, new MemberMetrics(system, server, Member));
@@ -65,6 +71,12 @@ internal sealed class Backend : IAsyncDisposable
         Reads = new SerializableReads(this, Member);
         Feed = new ChangeFeed(query => Records.PollAsync(query, Opened, Stopping), Member.Floor);
     }
+
+    /// <summary>
+    /// Whether native clients cannot get past passwords. An application's machine around the store hides from
+    /// the servers that those are on, and which commands change users.
+    /// </summary>
+    public bool GuardsNativePort => _guardsNativePort();
 
     public EtcdOptions Options { get; }
 

@@ -163,6 +163,12 @@ internal sealed class AuthService(RemoteWarnings warnings)
             var (before, all) = (AccountChanges.Parse(record), AccountChanges.Parse(record));
             change(all);
             if (all.Equals(before)) return record;
+            if (all.Enabled && !before.Enabled && !call.Backend.GuardsNativePort)
+                throw EtcdErrors.Of(
+                    Grpc.Core.StatusCode.FailedPrecondition,
+                    "raftakka: this server's state machine is not KeyValueMachine itself, so passwords would "
+                    + "not guard its native port. Nothing was changed. Give all servers a secret, or "
+                    + "certificates and raft.tls.key-policy.");
 
             all.Revision++;
             return all.ToByteArray();

@@ -12,7 +12,11 @@ namespace RaftAkka.Snapshots;
 /// <param name="Server">The server whose snapshot is sent.</param>
 /// <param name="MayLag">As in <see cref="OpenBackup.MayLag"/>.</param>
 internal sealed record StartBackup(IActorRef Client, string Host, IActorRef Server, bool MayLag = false)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>Tells why the client may no longer have the data; null if it may.</summary>
+    public Func<string?>? Denial { get; init; }
+}
 
 /// <summary>The client has repeated its request, so the sender announces the backup again.</summary>
 internal sealed record AnnounceAgain

@@ -62,6 +62,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     public void Apply(ApplyEntries apply, IActorRef server)
     {
         var (before, answered, wantsSnapshot) = (Last.Index, 0, false);
+        var wasOpen = features.Guard is { RequiresLogin: false };
         try
         {
             if (!IsSuspended && disk is not null) wantsSnapshot = ApplyOnDisk(disk, apply, ref answered);
@@ -73,6 +74,8 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             Suspend(UserFailure.Printable(e).Message, server);
         }
 
+        // From an earlier snapshot, a restarted server would answer stale reads without passwords.
+        wantsSnapshot |= wasOpen && features.Guard!.RequiresLogin;
         if (Last.Index > before) server.Tell(new Applied(Last.Index, SessionsNow, wantsSnapshot), host);
         if (answered == apply.Waiters.Count) return;
 

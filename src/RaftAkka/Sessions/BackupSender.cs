@@ -31,6 +31,7 @@ internal sealed class BackupSender : UntypedActor
     private readonly IActorRef _client;
     private readonly bool _mayLag;
     private readonly int _chunkBytes;
+    private readonly Func<string?>? _denial;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private IOutgoingSnapshot? _file;
     private uint _checksum;
@@ -42,7 +43,8 @@ internal sealed class BackupSender : UntypedActor
     private ICancelable _timer = Cancelable.CreateCanceled();
 
     public BackupSender(ServerId id, SnapshotStore store, StartBackup start, int chunkBytes) =>
-        (_id, _store, (_client, _, _server, _mayLag), _chunkBytes) = (id, store, start, chunkBytes);
+        (_id, _store, (_client, _, _server, _mayLag), _chunkBytes, _denial) =
+            (id, store, start, chunkBytes, start.Denial);
 
     public static Props Props(ServerId id, SnapshotStore store, StartBackup start, int chunkBytes) =>
         Akka.Actor.Props.Create(() => new BackupSender(id, store, start, chunkBytes))
@@ -72,6 +74,7 @@ internal sealed class BackupSender : UntypedActor
         {
             case QueriesAnswered: _server.Tell(RequestBackupSnapshot.Instance); break;
             case ProposalRefused refused: Refuse(NoLeader(refused), isFinal: false); break;
+            case BackupSnapshot when _denial?.Invoke() is { } denial: Refuse(denial, isFinal: true); break;
             case BackupSnapshot found: OnSnapshot(found.Snapshot); break;
             case BackupSnapshotFailed failed: Refuse(failed.Problem, isFinal: false); break;
             case DisconnectClient when IsFromClient: Context.Stop(Self); break;

@@ -88,9 +88,6 @@ internal sealed class ClientSessions : UntypedActor
         {
             case ConnectClient connect: OnConnect(connect); break;
             case RequestDenied denied: OnDenied(denied); break;
-            case OpenBackup when new PlainPort(Context.System, _settings.Group).Refuses(Sender):
-                OnDenied(new RequestDenied(0, PlainPort.Refusal));
-                break;
             case OpenBackup open: OnOpenBackup(open); break;
             case AskStatus ask: OnAskStatus(ask); break;
             case IClusterRequest request: OnRequest(request); break;
@@ -191,9 +188,16 @@ internal sealed class ClientSessions : UntypedActor
 
     private void OnOpenBackup(OpenBackup open)
     {
-        if (IsForThisGroup(open.Cluster, open.Group))
-            _snapshots.Tell(
-                new StartBackup(Sender, ClientAddress.HostOf(Sender, open.Identity), _server, open.MayLag));
+        if (!IsForThisGroup(open.Cluster, open.Group)) return;
+
+        // After a restart, the machine knows of its passwords only once it has caught up.
+        var (client, port) = (Sender, new PlainPort(Context.System, _settings.Group));
+        if (port.Refuses(client)) OnDenied(new RequestDenied(0, PlainPort.Refusal));
+        else
+            _snapshots.Tell(new StartBackup(client, ClientAddress.HostOf(client, open.Identity), _server, open.MayLag)
+            {
+                Denial = port.IsOutside(client) ? () => port.Refuses(client) ? PlainPort.Refusal : null : null,
+            });
     }
 
     private void OnViewChanged(ViewChanged changed)

@@ -34,8 +34,9 @@ internal sealed class PlainPort(ActorSystem system, GroupName name)
     /// <summary>Whether passwords keep a client out, if they are on.</summary>
     public bool Guards(IActorRef client) => _group.Guard is not null && IsOutside(client);
 
-    // Akka gives a remote message without a sender the local dead letters.
-    private bool IsOutside(IActorRef client) => !_hasTls
+    /// <summary>Whether a client has come through a port without TLS, from no member's process.</summary>
+    /// <remarks>Akka gives a remote message without a sender the local dead letters.</remarks>
+    public bool IsOutside(IActorRef client) => !_hasTls
         && (client.Path.Address is { HasGlobalScope: true } remote
             ? !IsMember(remote)
             : client.Equals(system.DeadLetters));

@@ -76,6 +76,18 @@ public sealed class BackupSenderTests : StreamRig
     }
 
     [Fact]
+    public void Passwords_that_the_server_finds_while_it_catches_up_end_the_backup()
+    {
+        _streams.Tell(new StartBackup(_client.Ref, "10.0.0.1", Sam.Ref) { Denial = () => "it has passwords" });
+        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ValidatedQueries>().Request.Batch, []));
+        Sam.ExpectMsg<RequestBackupSnapshot>();
+
+        Sam.Reply(new BackupSnapshot(_snapshot));
+
+        Assert.Contains("it has passwords", _client.ExpectMsg<ClientRefused>().Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void If_the_snapshot_fails_the_client_gets_the_reason()
     {
         Ask(_client);

@@ -32,6 +32,9 @@ internal sealed class AccessRules
 
     public bool IsEmpty => _rules.Count == 0 && Incomplete.Count == 0;
 
+    /// <summary>Whether the settings name a key policy.</summary>
+    public bool HasPolicy => _policy is not null;
+
     /// <summary>Whether any certificate can have a role.</summary>
     public bool Give(Roles role) => _rules.Any(rule => rule.Roles.HasFlag(role));
 
