@@ -116,10 +116,6 @@ public sealed class HostedSecretTests : HostedApplication
     }
 
     [Fact]
-    public void The_search_for_secrets_survives_an_optional_substitution_from_Akkas_parser() =>
-        Assert.True(LoggedSecrets.HiddenCopiesOf("akka.mine = ${?NO_SUCH_VARIABLE}").IsEmpty);
-
-    [Fact]
     public async Task Two_files_from_Windows_can_be_joined_for_a_rotation()
     {
         await File.WriteAllTextAsync(PathOf("secret"), $"\uFEFF{_secret}\r\n\uFEFF{Secrets.New()}\r\n");

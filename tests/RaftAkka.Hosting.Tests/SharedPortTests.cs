@@ -214,7 +214,7 @@ public sealed class SharedPortTests : HostedApplication
     [InlineData("raft", "other", "", "need different names")]
     [InlineData("stock", "n1", "", "has the same data directory")]
     [InlineData("stock", "other", "akka.remote.dot-netty.tcp.connections-max = 9", "differs in akka.remote.")]
-    [InlineData("stock", "other", "raft.listen = \"0.0.0.0:1\"", "differs in raft.listen")]
+    [InlineData("stock", "other", "raft.listen = \"127.0.0.2:1\"", "differs in raft.listen")]
     public async Task A_group_that_does_not_fit_is_refused_and_the_first_one_serves(
         string group, string directory, string hocon, string error)
     {
