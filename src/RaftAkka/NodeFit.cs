@@ -24,9 +24,8 @@ internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNo
     public RaftConfigurationException? Refusal()
     {
         var missing = HostSettings.Dispatchers.Where(id => !system.Dispatchers.HasDispatcher(id)).ToList();
-        var mistake = missing is []
-            ? TlsRule.InSharedSystem(system.Settings.Config).MistakeOf(RemotingPorts.OpenIn(system))
-            : $"It lacks {string.Join(", ", missing)}. {AddDefaults}";
+        var mistake =
+            missing is [] ? MistakeOfTls() : $"It lacks {string.Join(", ", missing)}. {AddDefaults}";
         return mistake is null
             ? null
             : new($"The actor system '{system.Name}' of a Raft node", [mistake, .. Obstacles()]);
@@ -52,6 +51,11 @@ internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNo
                 + $"'{usual}'. Use that name, or give all servers the same one, and set {ServerSystemKey} "
                 + "to it here and in each client.";
     }
+
+    private string? MistakeOfTls() => RemoteProvider.IsIn(system)
+        ? RemotingPorts.IgnoredTls(system.Settings.Config)
+            ?? TlsRule.InSharedSystem(system.Settings.Config).MistakeOf(RemotingPorts.OpenIn(system))
+        : null;
 
     private string? RemotingObstacle()
     {

@@ -1,4 +1,5 @@
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 using RaftAkka.Tool.Up;
 
@@ -44,6 +45,20 @@ public sealed class UnreadSecretTests
         await Ways.Named("WithRaftCluster with servers").StartAsync(site);
 
         Assert.True(Directory.Exists(site.Data));
+    }
+
+    [Fact]
+    public async Task A_plain_actor_system_refuses_a_secret_that_its_transport_ignores()
+    {
+        const string Akkas = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
+        await using var site = SiteWith(
+            "Shop:Name=shop",
+            $"raft.secret = {_secret}, {TcpSettings.Section}.transport-class = \"{Akkas}\"");
+
+        var failure = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => Ways.Named("a plain ActorSystem").StartAsync(site));
+
+        Assert.Contains("A secret is set, but the transport", failure.Message, StringComparison.Ordinal);
     }
 
     private static Site SiteWith(string setting, string hocon = "") =>

@@ -54,14 +54,8 @@ internal static class ApplicationSystem
     public static void RequireTransportForTls(ActorSystem system)
     {
         var config = system.Settings.Config;
-        if (TlsSettings.From(config) is not { } tls || HasOwnTransport(config)) return;
-
-        var (set, ignored) = tls.HasSecret ? ("A secret is set", "it") : ("raft.tls.enabled is on", "raft.tls");
-        throw new RaftConfigurationException($"The actor system '{system.Name}'",
-        [
-            $"{set}, but the transport {config.GetString(TransportKey)} ignores {ignored} and would encrypt "
-                + $"nothing. Set {TransportKey} = \"{OwnTransport}\", or host Raft in an actor system of its own with services.AddRaft.",
-        ]);
+        if (TlsSettings.From(config) is not null && RemotingPorts.IgnoredTls(config) is { } mistake)
+            throw new RaftConfigurationException($"The actor system '{system.Name}'", [mistake]);
     }
 
     /// <summary>Refuses a server that would get no messages, because Akka drops those for another address than its own.</summary>

@@ -13,6 +13,18 @@ internal static class RemotingPorts
     public static bool HasOwnTransport(ActorSystem system) =>
         TransportsOf(system).Any(path => IsOwn(TypeOf(system.Settings.Config, path)));
 
+    /// <summary>The mistake of a secret or <c>raft.tls</c> that the transport ignores; or null.</summary>
+    public static string? IgnoredTls(Config config)
+    {
+        if (!TlsSettings.IsOn(config) || IsOwn(TypeOf(config, TcpSettings.Section))) return null;
+
+        var (set, ignored) =
+            SecretSettings.IsSet(config) ? ("A secret is set", "it") : ("raft.tls.enabled is on", "raft.tls");
+        return $"{set}, but the transport {config.GetString($"{TcpSettings.Section}.transport-class")} "
+            + $"ignores {ignored} and would encrypt nothing. Set {TcpSettings.OwnTransport}, or host Raft in "
+            + "an actor system of its own with services.AddRaft.";
+    }
+
     /// <summary>
     /// The ports that serve callers without credentials. A transport that is neither Akka's nor ours may have
     /// TLS, so it does not count.
