@@ -121,7 +121,8 @@ leave_out_all_but() {
 check_sample() {
   build "$samples/$1" || return
   if grep -q Microsoft.NET.Test.Sdk "$samples/$1/$1.csproj"; then
-    run_tests "$samples/$1" "$1"
+    # The upgrade step of a test that hosts one instance without the test kit.
+    ASPNETCORE_ENVIRONMENT=Development run_tests "$samples/$1" "$1"
   elif printf '%s\n' "${broken[@]}" | grep -qxF "$1/Program.cs"; then
     echo "$1: the rest compiles, but its program is listed as broken"
   else

@@ -28,7 +28,7 @@ public sealed class NoteRouteTests : IAsyncLifetime, IDisposable
         {
             Includes = type => type.Namespace == nameof(Notes),
         };
-        var builder = WebApplication.CreateSlimBuilder();
+        var builder = WebApplication.CreateSlimBuilder(["--environment=Development"]);
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddAkka("notes", akka => akka

@@ -34,7 +34,7 @@ internal sealed class AggregateInstance(IHost host, string data, string journal)
     {
         var data = Directory.CreateDirectory($"{journal}-application").FullName;
         Directory.Move(journal, Path.Combine(data, "journal"));
-        var host = new HostBuilder().ConfigureServices(services =>
+        var host = new HostBuilder().UseEnvironment(Environments.Development).ConfigureServices(services =>
         {
             add(services);
             services.AddAkka("released", akka =>
