@@ -69,11 +69,14 @@ public sealed class NativePortTests : IAsyncLifetime
     [Fact]
     public async Task Passwords_reach_a_snapshot_at_once_so_that_a_restart_begins_with_them()
     {
+        await _cluster.Connect().PutAsync("k", "public");
+        var earlier = await _cluster.Raft.TakeSnapshotAsync(_cluster.NativeAddressOf(0));
+
         await _cluster.Connect().EnableAuthAsync();
 
         await Within.Eventually(
-            "each server has a snapshot", () => _cluster.Raft.StatusAsync(Patience.Limit),
-            status => status.Servers.All(server => server.Status?.SnapshotIndex.Value > 0));
+            "each server has a later snapshot", () => _cluster.Raft.StatusAsync(Patience.Limit),
+            status => status.Servers.All(server => server.Status?.SnapshotIndex > earlier));
     }
 
     [Fact]
@@ -104,6 +107,6 @@ public sealed class NativePortTests : IAsyncLifetime
 
         public ISnapshotSource CaptureSnapshot() => _store.CaptureSnapshot();
 
-        public void RestoreSnapshot(Stream snapshot) => _store.RestoreSnapshot(snapshot);
+        public void Restore(Stream snapshot) => _store.Restore(snapshot);
     }
 }

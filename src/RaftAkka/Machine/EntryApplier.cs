@@ -74,9 +74,9 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             Suspend(UserFailure.Printable(e).Message, server);
         }
 
-        // From an earlier snapshot, a restarted server would answer stale reads without passwords.
-        wantsSnapshot |= wasOpen && features.Guard!.RequiresLogin;
-        if (Last.Index > before) server.Tell(new Applied(Last.Index, SessionsNow, wantsSnapshot), host);
+        var isClosed = wasOpen && features.Guard!.RequiresLogin;
+        if (Last.Index > before)
+            server.Tell(new Applied(Last.Index, SessionsNow, wantsSnapshot) { TurnsLoginOn = isClosed }, host);
         if (answered == apply.Waiters.Count) return;
 
         Invariant.Holds(IsSuspended, "every waiting client waits for an entry that was applied");

@@ -29,8 +29,12 @@ internal readonly record struct Waiter(LogIndex Index, IActorRef From, long Batc
 /// <summary>The machine has applied everything up to an index.</summary>
 /// <param name="Through">The index.</param>
 /// <param name="Sessions">The state of the sessions at this index.</param>
-/// <param name="WantsSnapshot">Whether the machine would gain from a snapshot or a checkpoint now.</param>
-internal sealed record Applied(LogIndex Through, SessionsNow Sessions = default, bool WantsSnapshot = false);
+/// <param name="WantsSnapshot">Whether a machine on disk would gain from a checkpoint now.</param>
+internal sealed record Applied(LogIndex Through, SessionsNow Sessions = default, bool WantsSnapshot = false)
+{
+    /// <summary>Whether these entries have turned <see cref="IGuardedMachine.RequiresLogin"/> on.</summary>
+    public bool TurnsLoginOn { get; init; }
+}
 
 /// <summary>
 /// The machine does not know a committed command, and applies nothing more: see <see cref="UnknownCommandException"/>.

@@ -16,6 +16,9 @@ internal sealed class MachineHandler(RoleContext context) : IMessageHandler
         {
             case Applied applied:
                 context.Snapshots.OnApplied(bytes: Applier.OnApplied(applied), applied.WantsSnapshot);
+
+                // From an earlier snapshot, a restarted server would answer stale reads without passwords.
+                if (applied.TurnsLoginOn) context.Snapshots.TakeSoon();
                 context.Kinds.OnApplied(applied.Through, context.Snapshots.Newest);
                 Applier.Dispatch();
                 return true;

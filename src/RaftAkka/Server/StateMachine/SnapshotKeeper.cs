@@ -26,6 +26,7 @@ internal sealed class SnapshotKeeper(
     private readonly BackupRequests _backups = new();
     private readonly List<IActorRef> _requesters = [];   // Waiting for the snapshot in progress.
     private readonly CompactionHold _hold = new(server, archive);
+    private LogIndex _needed;
     private int _restoring;
 
     /// <summary>The newest snapshot on disk that this server has reached.</summary>
@@ -111,6 +112,13 @@ internal sealed class SnapshotKeeper(
         _policy.OnApplied(bytes);
         var copied = Newest is { IsCheckpoint: false } ? Newest.Bytes : 0;
         if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, wantsSnapshot, copied)) Take();
+    }
+
+    /// <summary>Takes a snapshot of all that is applied now, if need be after the one in progress.</summary>
+    public void TakeSoon()
+    {
+        _needed = applier.AppliedIndex;
+        TakeIfNew();
     }
 
     public void OnRequest(IActorRef requester)
@@ -312,7 +320,7 @@ internal sealed class SnapshotKeeper(
     {
         if (replica.IsOutvoted) _backups.RefuseAll(Obstacle!);
         _backups.Answer(Newest);
-        if (_backups.HasWaiting && !_policy.IsTaking && _restoring == 0) Take();
+        if ((_backups.HasWaiting || _needed > Newest?.Last.Index) && !_policy.IsTaking && _restoring == 0) Take();
     }
 
     public void CompactTo(LogIndex @base)
