@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using RaftAkka.Hosting;
-using RaftAkka.Hosting.Plans;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using RaftAkka.Backups;
-using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Settings;

@@ -6,7 +6,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Defaults;
 
-/// <summary>Each way of hosting in production, on an empty directory, at an address beyond loopback.</summary>
+/// <summary>Each way of hosting in production, on an empty directory and beyond loopback.</summary>
 [Needs(Need.RealTime | Need.Sockets | Need.Processes | Need.Machine)]
 public sealed class EmptyStartTests
 {
@@ -18,17 +18,19 @@ public sealed class EmptyStartTests
 
     private static async Task StartEachWayAsync()
     {
-        using var operators = ActorSystem.Create("operator", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+        using var operators =
+            ActorSystem.Create("operator", "akka { loglevel = OFF, stdout-loglevel = OFF }");
         var starts =
             from way in Ways.All
             where way.Serves && way.Name is not ("WithRaftCluster as a client" or "AddEtcdEndpoint")
             from hasPermit in (bool[])[false, true]
-            select (way, hocon: hasPermit ? $"{way.Path}.{Permit.Hocon}" : "", expected: hasPermit ? Founds : Waits);
+            let hocon = hasPermit ? $"{way.OptOut}\n{way.Path}.{Permit.Hocon}" : way.OptOut
+            select (way, hocon, expected: hasPermit ? Founds : Waits);
 
         // The waits for an existing cluster overlap, because each start has an address of its own.
         var outcomes = await Task.WhenAll(starts.Select(async (start, number) =>
         {
-            await using var site = new Site(port: 5000 + number) { Hocon = $"{start.way.OptOut}\n{start.hocon}" };
+            await using var site = new Site(port: 5000 + number) { Hocon = start.hocon };
             await start.way.StartAsync(site);
             return (start.way.Name, start.expected, actual: await OutcomeAsync(operators, start.way, site));
         }));
@@ -47,10 +49,11 @@ public sealed class EmptyStartTests
         var advice = $" init --cluster {cluster} --seed {site.Address}'";
         var status = await Within.Eventually(
             $"{way.Name} has a leader, or advises init", () => client.StatusAsync(),
-            seen => seen.Leader is not null || seen.Servers.Any(server =>
-                server.Status?.Problems.Any(text => text.Contains(advice, StringComparison.Ordinal)) == true));
+            seen => seen.Leader is not null || seen.Servers.SelectMany(one => one.Status?.Problems ?? [])
+                .Any(text => text.Contains(advice, StringComparison.Ordinal)));
         if (status.Leader is not null) return Founds;
 
-        return await new RaftAdminClient(client).InitAsync(timeout: Patience.Limit) ? Waits : "founds it late";
+        var isNew = await new RaftAdminClient(client).InitAsync(timeout: Patience.Limit);
+        return isNew ? Waits : "founds it late";
     }
 }

@@ -6,7 +6,7 @@ namespace RaftAkka.Cluster.Tests.Operating;
 
 /// <summary>An application in production, with a single server on loopback and no backup target.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
-public sealed class LostVolumeTests : IAsyncLifetime
+public sealed class LostVolumeTests : IAsyncLifetime, IDisposable
 {
     private const string Opened = "opened";
 
@@ -14,11 +14,9 @@ public sealed class LostVolumeTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
-    {
-        await _shop.StopAllAsync();
-        _shop.Dispose();
-    }
+    public Task DisposeAsync() => _shop.StopAllAsync();
+
+    public void Dispose() => _shop.Dispose();
 
     [Fact]
     public async Task A_forgotten_permit_keeps_the_data_and_founds_nothing_without_it()

@@ -39,7 +39,8 @@ internal static class TopLevelTls
             return isUsed || TlsSettings.IsTurnedOff(ofGroup)
                 ? null
                 : $"raft.{setting} {AtTop} does not apply to Raft's port, which would have no TLS. Move "
-                    + $"it to {path}.{setting}. If it is meant for something else, set {path}.tls.enabled = off.";
+                    + $"it to {path}.{setting}. If it is meant for something else, set "
+                    + $"{path}.tls.enabled = off.";
 
         // A revoked certificate needs only one port that still accepts it.
         if (!top.Authorities.Intersect(group.Authorities).Any()) return null;

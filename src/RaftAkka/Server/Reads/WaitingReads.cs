@@ -3,7 +3,6 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Reads;
 

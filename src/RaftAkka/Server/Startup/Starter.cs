@@ -60,7 +60,7 @@ internal sealed class Starter
         : StartTexts.WaitsForInit(StartTexts.InitCommandOf(_server.Settings))
             + $" {_permit.Advice(_server.CalendarTime)}".TrimEnd();
 
-    /// <summary>Whether the servers, or their application, bootstrap the cluster without an operator.</summary>
+    /// <summary>Whether the servers or their application may bootstrap without an operator.</summary>
     public bool HasPermit => _permit.IsValid(_server.CalendarTime);
 
     private string Target => _server.Settings.BackupTarget!;

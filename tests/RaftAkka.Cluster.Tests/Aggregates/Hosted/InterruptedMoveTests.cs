@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Testing;
 

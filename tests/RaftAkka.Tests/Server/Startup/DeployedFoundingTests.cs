@@ -1,5 +1,4 @@
 using System.Globalization;
-using RaftAkka.Log;
 using RaftAkka.Server.State;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;

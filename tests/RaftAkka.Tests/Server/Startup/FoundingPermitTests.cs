@@ -72,6 +72,6 @@ public sealed class FoundingPermitTests
         Cluster = new("shop"),
         Server = new("n0"),
         DataDirectory = "data",
-        Members = [.. addresses.Split(',').Select((address, at) => new MemberAddress(new($"n{at}"), address))],
+        Members = [.. addresses.Split(',').Select((one, at) => new MemberAddress(new($"n{at}"), one))],
     };
 }

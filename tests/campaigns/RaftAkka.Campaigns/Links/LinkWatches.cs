@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using RaftAkka.Campaigns.Deploys;
 using RaftAkka.Testing;
 
