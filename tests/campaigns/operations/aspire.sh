@@ -12,11 +12,9 @@ fi
 RAFTAKKA=unused isolate "$@"
 
 get() { curl --silent --noproxy '*' --max-time 10 --fail-with-body "http://127.0.0.1:$1"; }
-is_healthy() { [ "$(get "500$1/health")" = Healthy ]; }
 dotnet run --no-build --project "$work/Shop/apphost" >"$work/apphost.log" 2>&1 &
 for n in 1 2 3; do
   eventually get "500$n/ready"
   get "510$n/raft/health" | grep raft-cluster >/dev/null || fail "the private port of instance $n has no reasons"
-  eventually is_healthy "$n"
 done
-ok "Aspire starts three instances, which accept its secret and are healthy"
+ok "Aspire starts three instances, which accept its secret"

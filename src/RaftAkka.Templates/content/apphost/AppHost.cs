@@ -15,7 +15,6 @@ for (var number = 1; number <= servers.Length; number++)
     builder.AddProject<Projects.App>($"copy{number}", launchProfileName: null)
         .WithHttpEndpoint(port: 5000 + number)
         .WithHttpHealthCheck("/ready")
-        .WithEnvironment("ASPNETCORE_ENVIRONMENT", "Development")   // Backups may then share the data's disk.
         .WithEnvironment("OTEL_METRIC_EXPORT_INTERVAL", "2000")   // Milliseconds. The default is a minute.
         .WithEnvironment("PrivatePort", "510" + number)
         .WithEnvironment("RaftCluster__Secret", secret)
