@@ -217,14 +217,20 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task A_server_without_a_majority_serves_serializable_reads_and_refuses_hasleader()
     {
-        _cluster = new EndpointCluster(servers: 3) { Absent = 2, FailsOver = true };
+        _cluster = new EndpointCluster(servers: 2) { FailsOver = true };
         await _cluster.InitializeAsync();
         var etcd = _cluster.Connect();
+        await etcd.PutAsync("a");
+        await etcd.Keys.RangeAsync(Prefix("a"));
+        await _cluster.StopAsync(1);
+        await Within.Eventually(
+            "it has no leader", () => etcd.Maintenance.StatusAsync(new()).ResponseAsync,
+            status => status.Errors.Contains("etcdserver: no leader"));
 
         var put = etcd.Keys.PutAsync(Put("a"), new Metadata { { "hasleader", "true" } });
         var read = await etcd.Keys.RangeAsync(new(Prefix("a")) { Serializable = true });
 
-        Assert.Empty(read.Kvs);
+        Assert.Single(read.Kvs);
         Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(put));
     }
 

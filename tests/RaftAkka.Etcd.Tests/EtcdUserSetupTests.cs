@@ -225,6 +225,9 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
         await _cluster.InitializeAsync();
         var root = await _cluster.Connect().EnableAuthAsync();
         await Task.WhenAll(_cluster.StopAsync(0), _cluster.StopAsync(1));
+
+        // As after a crash, before the users have reached a snapshot.
+        Array.ForEach(Directory.GetFiles(_cluster.PathOf("n0/snapshots")), File.Delete);
         await _cluster.StartAsync(0);
         var guest = _cluster.Connect();
 

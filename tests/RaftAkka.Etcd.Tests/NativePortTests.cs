@@ -97,9 +97,15 @@ public sealed class NativePortTests : IAsyncLifetime
         Seeds = [_cluster.NativeAddressOf(0), _cluster.NativeAddressOf(1)],
     }));
 
-    private sealed class AroundStore : IStateMachine
+    private sealed class AroundStore : IStateMachine, IFeatureLevels, ILongPolling
     {
         private readonly KeyValueMachine _store = new();
+
+        public byte FeatureLevelMax => ((IFeatureLevels)_store).FeatureLevelMax;
+
+        public byte FeatureLevelOf(ReadOnlySpan<byte> command) => _store.FeatureLevelOf(command);
+
+        public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => _store.BeginPoll(query, wake);
 
         public ReadOnlyMemory<byte> Apply(in CommittedCommand command) => _store.Apply(command);
 

@@ -24,6 +24,8 @@ internal sealed class Site(string host = OwnNetwork.Host, int port = 4051) : IAs
     /// <summary>The address of the only server.</summary>
     public string Address => $"{host}:{port}";
 
+    public string EtcdAddress => $"{host}:{port + 1000}";
+
     public string Data => _folder["data"];
 
     public string Environment { get; init; } = Environments.Production;

@@ -56,7 +56,7 @@ internal static class Ways
         {
             Section = NodeOverrides.Section, Secured = In("raft"),
         },
-        new("raftakka node --etcd", site => StartNodeAsync(site, NodeMachine.Store, $"{site.Host}:2379"))
+        new("raftakka node --etcd", site => StartNodeAsync(site, NodeMachine.Store, site.EtcdAddress))
         {
             Section = NodeOverrides.Section, OptOut = $"raft.tls.enabled = off, {EtcdOptOut}",
         },
@@ -67,7 +67,7 @@ internal static class Ways
         },
         new("AddEtcdEndpoint", site => site.StartHostAsync(services => services
             .AddRaft(Store(site) + (options => options.Listen = $"127.0.0.1:{site.Port}"))
-            .AddEtcdEndpoint(etcd => etcd.Listen = $"{site.Host}:2379")))
+            .AddEtcdEndpoint(etcd => etcd.Listen = site.EtcdAddress)))
         {
             Section = "Raft", OptOut = EtcdOptOut,
         },

@@ -104,7 +104,7 @@ public sealed class TakeoverTests : IDisposable
 
         var provider = Akka.Cluster.Cluster.Get(node.System).DowningProvider;
         Assert.IsType<TakeoverMargin>(provider);
-        Assert.Contains(provider.DowningActorProps.Arguments, one => one.GetType().Name == "KeepOldest");
+        Assert.Contains(ActorOf(provider)!.Arguments, one => one.GetType().Name == "KeepOldest");
         Assert.Equal(
             RaftLease.ConfigPath,
             node.System.Settings.Config.GetString("akka.cluster.sharded-daemon-process.sharding.use-lease"));
@@ -131,7 +131,7 @@ public sealed class TakeoverTests : IDisposable
             """).WithFallback(Patience.Akka).WithFallback(RaftFormation.DefaultConfiguration());
         var system = ActorSystem.Create("shop", config);
         var provider = Akka.Cluster.Cluster.Get(system).DowningProvider;
-        var (actor, margin) = (provider.DowningActorProps?.Type.Name, provider.DownRemovalMargin);
+        var (actor, margin) = (ActorOf(provider)?.Type.Name, provider.DownRemovalMargin);
         await system.Terminate();
 
         Assert.Equal(downingActor, actor);
@@ -150,6 +150,10 @@ public sealed class TakeoverTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(40), provider.DownRemovalMargin);
         Assert.Contains("down-removal-margin = 1 s", await node.ReadLogAsync(), StringComparison.Ordinal);
     }
+
+    // Akka's Split Brain Resolver runs below a supervisor, which replaces it after a step of the clock.
+    private static Props? ActorOf(IDowningProvider provider) =>
+        provider.DowningActorProps?.Arguments.OfType<Props>().SingleOrDefault() ?? provider.DowningActorProps;
 
     private sealed class OwnResolver(ActorSystem system, Akka.Cluster.Cluster cluster)
         : SplitBrainResolverProvider(system, cluster);

@@ -31,7 +31,7 @@ public sealed class ListSettingTests : IDisposable
             {
                 var least = key == "Servers" ? Least.Replace($"; Servers={One}", "") : Least;
                 var both = $"config: {key}{first}={weak} | config: {key}{second}={strong}";
-                var plan = Plan(way, $"file: group = raft | {least} | {both}");
+                var plan = Plan(way, $"file: group = raft | {least}; Tls:Enabled=false | {both}");
 
                 Assert.Null(plan.Refusal);
                 Assert.Equal(strong, plan.All.First(one => one.Name == fact).Value.Trim('[', ']', '"'));

@@ -85,7 +85,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
 
     public Task StartAsync(int server, string? target = null)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Logging.AddProvider(new Warnings(_logs[server] = new()));
         More(builder.Services.AddPatience().AddRaft(options => Configure(options, server, target ?? Target)));
         return (_hosts[server] = builder.Build()).StartAsync();

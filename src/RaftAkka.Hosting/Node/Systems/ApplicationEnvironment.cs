@@ -10,8 +10,17 @@ namespace RaftAkka.Hosting.Systems;
 internal static class ApplicationEnvironment
 {
     /// <summary>The environment of its host; without a host, that of the process.</summary>
-    public static string NameOf(object application) =>
-        HostOf(application)?.EnvironmentName ?? ProcessEnvironment.Name;
+    public static string NameOf(object application)
+    {
+        try
+        {
+            return HostOf(application)?.EnvironmentName ?? ProcessEnvironment.Name;
+        }
+        catch (ObjectDisposedException)
+        {
+            return ProcessEnvironment.Name;   // An actor system may outlive its container.
+        }
+    }
 
     public static bool IsDevelopment(object application) =>
         ProcessEnvironment.IsDevelopment(NameOf(application));
