@@ -57,7 +57,8 @@ internal static class ClusterPorts
                 "the option RequireTls to false", hasOptedOut)
             : TlsRule.InSharedSystem(system.Settings.Config) with
             {
-                OptOut = $"{ClusterPlan.Section}.{ClusterPlan.RequireTls} = off", HasOptedOut = hasOptedOut,
+                OptOut = $"{ClusterPlan.Section}.{ClusterPlan.RequireTls} = off",
+                HasOptedOut = hasOptedOut,
             };
     }
 

@@ -74,9 +74,9 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             Suspend(UserFailure.Printable(e).Message, server);
         }
 
-        var isClosed = wasOpen && features.Guard!.RequiresLogin;
+        var closes = wasOpen && features.Guard!.RequiresLogin;
         if (Last.Index > before)
-            server.Tell(new Applied(Last.Index, SessionsNow, wantsSnapshot) { TurnsLoginOn = isClosed }, host);
+            server.Tell(new Applied(Last.Index, SessionsNow, wantsSnapshot) { TurnsLoginOn = closes }, host);
         if (answered == apply.Waiters.Count) return;
 
         Invariant.Holds(IsSuspended, "every waiting client waits for an entry that was applied");

@@ -148,7 +148,9 @@ internal static class Ways
         var running = Task.Run(() => new NodeRunner(console, stop.Token) { Machine = machine }.RunAsync(
             new NodeArguments(site.WriteFile(), null, null, null, StopOnInputEnd: false)
             {
-                Configuration = site.Configuration(), Etcd = etcd, LogFormat = LogFormat.Text,
+                Configuration = site.Configuration(),
+                Etcd = etcd,
+                LogFormat = LogFormat.Text,
                 LogLevel = Akka.Event.LogLevel.ErrorLevel,
             }));
         site.OnStop(() => Task.WhenAll(stop.CancelAsync(), Task.WhenAny(running)));
