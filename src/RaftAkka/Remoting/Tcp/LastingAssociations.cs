@@ -62,10 +62,21 @@ internal sealed class LastingAssociations : Transport
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var connection = _peers.HandshakeOf(remoteAddress) is { } known
-            ? new ResumedConnection(_own, remoteAddress, known, _inner, _peers) { Failed = OnDialFailed }
-            : await _inner.Associate(remoteAddress).ConfigureAwait(false);
-        return new LastingConnection(connection, isIncoming: false, _peers, _handoffs);
+        // Akka keeps a connection that arrives during this dial. Even if that one has closed by then, Akka
+        // later reads it in place of this one.
+        var dial = _handoffs.Add(remoteAddress, isIncoming: false);
+        try
+        {
+            var connection = _peers.HandshakeOf(remoteAddress) is { } known
+                ? new ResumedConnection(_own, remoteAddress, known, _inner, _peers) { Failed = OnDialFailed }
+                : await _inner.Associate(remoteAddress).ConfigureAwait(false);
+            return new LastingConnection(connection, dial, _peers, _handoffs);
+        }
+        catch
+        {
+            _handoffs.Remove(dial, wasUsed: false);
+            throw;
+        }
     }
 
     private static Address AsAkkas(Address address) => address.WithProtocol($"akka.{address.Protocol}");
@@ -93,7 +104,7 @@ internal sealed class LastingAssociations : Transport
     {
         public void Notify(IAssociationEvent ev) => akka.Notify(ev is InboundAssociation accepted
             ? new InboundAssociation(new LastingConnection(
-                accepted.Association, isIncoming: true, adapter._peers, adapter._handoffs))
+                accepted.Association, dial: null, adapter._peers, adapter._handoffs))
             : ev);
     }
 }

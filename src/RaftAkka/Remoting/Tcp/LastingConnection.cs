@@ -22,10 +22,10 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
     private bool _hasMessages;
 
     public LastingConnection(
-        AssociationHandle inner, bool isIncoming, LastingPeers peers, ReadHandoffs handoffs)
+        AssociationHandle inner, ReadHandoffs.Link? dial, LastingPeers peers, ReadHandoffs handoffs)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
-        (_inner, _isIncoming, _peers, _handoffs) = (inner, isIncoming, peers, handoffs);
+        (_inner, _isIncoming, _link, _peers, _handoffs) = (inner, dial is null, dial, peers, handoffs);
         _ = StartReadingAsync();
     }
 
@@ -89,11 +89,11 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
         if (_inner is not ResumedConnection) _peers.OnHandshake(Peer, frame.Payload);
 
         // Ends that remember each other both dial after a fault, so each has two connections.
-        if (read.IsLasting) _link = _handoffs.Add(Peer, _isIncoming);
+        if (read.IsLasting) _link ??= _handoffs.Add(Peer, isIncoming: true);
 
         // A break before the handshake would be a failed dial.
         _akka!.Notify(frame);
-        if (_link is { } link) _handoffs.Attach(link, Break);
+        if (read.IsLasting) _handoffs.Attach(_link!, Break);
     }
 
     // Akka then calls Disassociate.
