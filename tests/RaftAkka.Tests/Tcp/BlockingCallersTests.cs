@@ -75,6 +75,7 @@ public sealed class BlockingCallersTests()
     private void StartServer(string tls, bool isLocal)
     {
         var config = ConfigurationFactory.ParseString($$"""
+            raft.tls.enabled = off
             {{tls}}
             raft.tls.access = [{ names = ["CN=app"], roles = [read, write] }]
             akka { actor.provider = remote, loglevel = OFF, stdout-loglevel = OFF }

@@ -138,6 +138,7 @@ public sealed class RoamingClientTests : PatientTestKit
     private ActorSystem StartServer(string tls = "")
     {
         var system = Start("raftakka", $$"""
+            raft.tls.enabled = off
             {{tls}}
             raft.tls.access = [{ names = ["CN=app"], roles = [read, write] }]
             akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 1 h
