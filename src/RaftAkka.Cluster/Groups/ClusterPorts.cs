@@ -23,6 +23,7 @@ internal static class ClusterPorts
             ? read.Value.Path
             : null;
         var rule = RuleOf(system, section, hasOptedOut: !plan.RequiresTls);
+        rule = rule with { Cure = JournalAdvice.In(rule.Cure) };
         var open = RemotingPorts.OpenIn(system).ToList();
         if (!plan.IsEmbedded)
         {

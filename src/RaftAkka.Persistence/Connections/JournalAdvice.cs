@@ -20,7 +20,7 @@ internal static partial class JournalAdvice
         owner with { Log = logged => owner.Log(LogIds.Reworded(logged, In)) };
 
     [GeneratedRegex(
-        "(?<=')raftakka(?= (?:backups?|cert|init|inspect|member|recover|repair|restore|snapshot|status"
-        + @"|verify)\b)")]
+        "(?<=')raftakka(?= (?:backups?|cert|init|inspect|member|recover|repair|restore|secret|snapshot"
+        + @"|status|verify)\b)")]
     private static partial Regex SharedCommand();
 }

@@ -17,7 +17,8 @@ internal static class JournalPorts
         var rule = TlsRule.InHocon(config, plugin);
         rule = rule with
         {
-            Cure = TlsRule.UseSecret($"{plugin}.secret, or in Secret in the section of WithRaftPersistence"),
+            Cure = JournalAdvice.In(
+                TlsRule.UseSecret($"{plugin}.secret, or in Secret in the section of WithRaftPersistence")),
             OptOut = $"{rule.OptOut} (in that section, Tls:Enabled=false)",
         };
         UnreadSecrets.Refuse(UnreadSecrets.ServicesOf(application), own: null, config, rule.Cure);

@@ -235,7 +235,7 @@ check_refusal() {
   rm -r "$work"/refused*
 }
 
-check_refusal 'raftakka secret' RaftCluster__SecretFile
+check_refusal 'raftakka-journal secret' RaftCluster__SecretFile
 check_refusal 'Servers' RaftCluster__ConfigFile
 ok "the template refuses a start without the secret or without the servers"
 

@@ -68,7 +68,8 @@ internal sealed class Dialer(
     {
         // In TLS 1.3, the handshake ends for this side before the other one has checked the certificate.
         var reason = ownReason ?? "it closed the connection without an answer, and its log says why. "
-            + (handshakes?.DescribeRefusal() ?? "It may need TLS, which is off here (raft.secret or raft.tls)")
+            + (handshakes?.DescribeRefusal() ?? "It may need TLS, which is off here (raft.secret or "
+                + "raft.tls; for the tools, RAFTAKKA_SECRET_FILE)")
             + ". It may also have reached its limit of connections or open files";
         Record(remote, new DialFailure(MessageText.Line(reason), IsOfTls: ownReason is null && handshakes is not null));
     }
