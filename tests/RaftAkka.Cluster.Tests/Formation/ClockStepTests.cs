@@ -72,6 +72,7 @@ public sealed class ClockStepTests
         : VirtualScheduler(config, log), IDisposable
     {
         private readonly Stopwatch _running = Stopwatch.StartNew();
+        private readonly HashedWheelTimerScheduler _timers = new(config, log);
 
         public TimeSpan Step { get; set; }
 
@@ -81,11 +82,15 @@ public sealed class ClockStepTests
 
         protected override DateTimeOffset TimeNow => DateTimeOffset.UnixEpoch + _running.Elapsed + Step;
 
-        void IDisposable.Dispose() => _running.Stop();
+        void IDisposable.Dispose()
+        {
+            _running.Stop();
+            _timers.Dispose();
+        }
 
         protected override void Schedule(TimeSpan delay, Action action)
         {
-            if (_running.IsRunning) _ = Task.Delay(delay).ContinueWith(_ => action(), TaskScheduler.Default);
+            if (_running.IsRunning) ((IActionScheduler)_timers).ScheduleOnce(delay, action);
         }
     }
 }
