@@ -44,6 +44,8 @@ public sealed partial class KeyValueMachine
 
     bool IGuardedMachine.RequiresLogin => _state.Records.RequiresLogin;
 
+    string IGuardedMachine.LoginRefusal => RecordTable.LoginRefusal;
+
     long IManagedState.PlannedMemoryLimit { get; set; }
 
     IReadOnlyList<MemoryShare> IManagedState.Shares => _shares.All;

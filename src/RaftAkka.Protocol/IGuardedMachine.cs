@@ -9,6 +9,9 @@ internal interface IGuardedMachine
     /// </summary>
     IKeyPolicy Policy { get; }
 
-    /// <summary>Whether etcd's authentication is on, so that its data needs a password.</summary>
+    /// <summary>Whether its data needs a password.</summary>
     bool RequiresLogin { get; }
+
+    /// <summary>What a client at a port without TLS is then told, without a full stop.</summary>
+    string LoginRefusal { get; }
 }

@@ -46,6 +46,8 @@ internal sealed class Authenticator : IGuardedMachine, IDisposable
 
     public bool RequiresLogin => _records.Current.RequiresLogin;
 
+    public string LoginRefusal => RecordTable.LoginRefusal;
+
     /// <summary>The time by which tokens age, in seconds of Unix time.</summary>
     public static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 

@@ -25,6 +25,12 @@ internal sealed record RecordTable(long Version, ImmutableSortedDictionary<strin
     /// <summary>The name of the record with the users, an <c>Accounts</c> of the endpoints' schema.</summary>
     public const string AccountsName = "auth";
 
+    /// <summary>The answer to a native client without TLS, while authentication is on.</summary>
+    public const string LoginRefusal =
+        "etcd's authentication is on, and this port has no TLS, so it cannot tell who is calling. Use an "
+        + "etcd client with a password, such as 'etcdctl get' or 'etcdctl snapshot save'. Or give all "
+        + "servers and native clients a secret from 'raftakka secret', or certificates";
+
     private const int RecordHeadBytes = 13;
 
     public static readonly RecordTable Empty =

@@ -251,7 +251,7 @@ internal sealed class ClientSession : UntypedActor
         // A poll may have waited since before the passwords.
         if (_port.Refuses(request.From))
         {
-            request.From.Tell(Denial(answered.Batch, PlainPort.Refusal), Self);
+            request.From.Tell(Denial(answered.Batch, _port.Refusal), Self);
             _telemetry.OnRefused(request.Observed, RefusalReason.NotPermitted);
             return;
         }
@@ -287,7 +287,7 @@ internal sealed class ClientSession : UntypedActor
     {
         if (!_port.Refuses(Sender)) return true;
 
-        Sender.Tell(Denial(batch, PlainPort.Refusal), Self);
+        Sender.Tell(Denial(batch, _port.Refusal), Self);
         return false;
     }
 

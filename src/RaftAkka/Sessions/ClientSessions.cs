@@ -192,11 +192,11 @@ internal sealed class ClientSessions : UntypedActor
 
         // After a restart, the machine knows of its passwords only once it has caught up.
         var (client, port) = (Sender, new PlainPort(Context.System, _settings.Group));
-        if (port.Refuses(client)) OnDenied(new RequestDenied(0, PlainPort.Refusal));
+        if (port.Refuses(client)) OnDenied(new RequestDenied(0, port.Refusal));
         else
             _snapshots.Tell(new StartBackup(client, ClientAddress.HostOf(client, open.Identity), _server, open.MayLag)
             {
-                Denial = port.IsOutside(client) ? () => port.Refuses(client) ? PlainPort.Refusal : null : null,
+                Denial = port.IsOutside(client) ? () => port.Refuses(client) ? port.Refusal : null : null,
             });
     }
 

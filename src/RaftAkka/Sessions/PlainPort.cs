@@ -6,24 +6,22 @@ using RaftAkka.Tls;
 namespace RaftAkka.Sessions;
 
 /// <summary>
-/// A port without TLS knows no users. So while the store's data needs a password, this port serves it only
-/// to the processes of the members, whose etcd endpoints check their callers.
+/// A port without TLS knows no users. So while a machine's data needs a password, this port serves it only
+/// to the processes of the members, whose endpoints check their callers.
 /// </summary>
 /// <param name="system">The server's actor system.</param>
 /// <param name="name">The server's group.</param>
 internal sealed class PlainPort(ActorSystem system, GroupName name)
 {
-    public const string Refusal =
-        "etcd's authentication is on, and this port has no TLS, so it cannot tell who is calling. Use an "
-        + "etcd client with a password, such as 'etcdctl get' or 'etcdctl snapshot save'. Or give all "
-        + "servers and native clients a secret from 'raftakka secret', or certificates";
-
     private readonly LocalGroup _group = RaftHost.Of(system).Groups[name.Value];
     private readonly bool _hasTls = TlsSettings.IsOn(system.Settings.Config)
         || system.Settings.Config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl");
 
     // Each batch asks, and comparing an address with the members parses theirs.
     private (Address Of, bool IsMember)? _known;
+
+    /// <summary>The reason for a client that this port <see cref="Refuses"/>.</summary>
+    public string Refusal => _group.Guard!.LoginRefusal;
 
     /// <summary>Call when the members may have changed.</summary>
     public void OnViewChanged() => _known = null;

@@ -38,7 +38,7 @@ internal static class ApplicationSystem
             (config, key) => config.GetBoolean(key), "only clients that listen on a port get answers"),
         (TransportKey, $"\"{OwnTransport}\"",
             (config, _) => HasOwnTransport(config) || config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false),
-            "everybody whom the port accepts can speak for any server, and each client that leaves takes memory for days"),
+            "each caller that the port accepts can speak for any server, and each client that leaves takes memory for days"),
     ];
 
     /// <summary>The fallback for the application's settings.</summary>

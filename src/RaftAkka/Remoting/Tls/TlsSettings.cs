@@ -29,7 +29,7 @@ internal sealed record TlsSettings(
             ClientsSection,
         ];
 
-    /// <summary>The keys that need <c>enabled</c>. etcd can use clients.certificate without it.</summary>
+    /// <summary>The keys that need <c>enabled</c>. An endpoint can use clients.* without it.</summary>
     public static readonly IReadOnlyList<string> KeysOfFiles =
         ["certificate", "key", "authorities", "revoked", "access", "clients.authorities", "clients.revoked"];
 
