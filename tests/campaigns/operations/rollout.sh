@@ -185,9 +185,11 @@ check_placement() {
 
   node=$(kubectl get pod "$name-0" -o 'jsonpath={.spec.nodeName}')
   kubectl cordon "$node" >/dev/null
+  kubectl taint node "$node" node.kubernetes.io/unschedulable:NoSchedule >/dev/null   # As the controller of nodes would.
   kubectl delete pod "$name-0" --force &>/dev/null
   expect_placement '1 1 \?' "the server of a drained node does not move in with another" "${first[@]}"
   kubectl uncordon "$node" >/dev/null
+  kubectl taint node "$node" node.kubernetes.io/unschedulable- >/dev/null
   expect_placement '1 1 1' "it returns to its node" "${first[@]}"
   report up 0
 
