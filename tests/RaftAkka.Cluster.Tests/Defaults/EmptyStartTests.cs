@@ -44,8 +44,10 @@ public sealed class EmptyStartTests
     private static async Task<string> OutcomeAsync(ActorSystem operators, Way way, Site site)
     {
         var cluster = way.Path == RaftPersistence.JournalPluginId ? "journal" : "shop";
-        await using var client = RaftClient.StartBeside(
-            operators, $"raft {{ cluster-id = {cluster}, servers = \"{site.Address}\" }}");
+        var system = way.Name == "WithRaftInSharedSystem" ? "shop" : "raftakka";
+        await using var client = RaftClient.StartBeside(operators, $$"""
+            raft { cluster-id = {{cluster}}, servers = "{{site.Address}}", client.server-system = {{system}} }
+            """);
         var advice = $" init --cluster {cluster} --seed {site.Address}'";
         var status = await Within.Eventually(
             $"{way.Name} has a leader, or advises init", () => client.StatusAsync(),
