@@ -75,7 +75,8 @@ public sealed class HoconCycleTests : IDisposable
 
     private static void AssertNames(string key, Exception refusal)
     {
-        var message = Assert.IsType<RaftConfigurationException>(refusal.GetBaseException()).Message;
+        while (refusal.InnerException is { } cause) refusal = cause;
+        var message = Assert.IsType<RaftConfigurationException>(refusal).Message;
         Assert.Contains($"{key} refers to itself", message, StringComparison.Ordinal);
         Assert.Contains("RaftConfigFile.Load", message, StringComparison.Ordinal);
     }

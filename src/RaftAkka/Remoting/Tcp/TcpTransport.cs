@@ -58,7 +58,7 @@ internal class TcpTransport : Transport, IDisposable
     private volatile bool _isShutDown;
 
     public TcpTransport(ActorSystem system, Config config)
-        : this(system, config, TlsSettings.From(system.Settings.Config), isForClients: false)
+        : this(system, config, TlsSettings.OfStarting(system.Settings.Config), isForClients: false)
     {
     }
 

@@ -59,6 +59,13 @@ internal sealed record TlsSettings(
     // A record would print all members, also the password.
     public override string ToString() => HasSecret ? $"the secret {Fingerprints}" : $"{Section} with {Certificate}";
 
+    /// <summary>The settings for a transport, which starts before any extension checks the HOCON.</summary>
+    public static TlsSettings? OfStarting(Config config)
+    {
+        HoconCycles.Refuse(config);
+        return From(config);
+    }
+
     /// <summary>Reads the settings; null if TLS is off.</summary>
     /// <exception cref="RaftConfigurationException">The settings have mistakes; the message lists them.</exception>
     public static TlsSettings? From(Config config)
