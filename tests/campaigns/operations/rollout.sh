@@ -165,24 +165,8 @@ may_evict() {
 }
 is_stopping() { [ -n "$(kubectl get pod "$1" -o 'jsonpath={.metadata.deletionTimestamp}')" ]; }
 
-# check_placement MANIFEST NAME, after its other checks. Without a kubelet, only force removes a pod that has a node.
-check_placement() {
-  manifest=$1 name=$2
+check_drain() {
   local first=(--selector 'apps.kubernetes.io/pod-index in (0, 1, 2)') node
-  kubectl config set-context --current --namespace "${manifest%.yaml}" >/dev/null
-  for node in control-plane a b; do add_node "$node"; done
-  kubectl taint node control-plane node-role.kubernetes.io/control-plane:NoSchedule >/dev/null
-  change '"replicas": 3'
-  expect_placement '1 1 \?' "on two nodes, the third server waits"
-  add_node c
-  expect_placement '1 1 1' "on three nodes, each server has its own"
-
-  change '"replicas": 5'
-  expect_placement '(1 2 2|1 1 3)' "five pods run on three nodes"
-  report up 0 1 2 3 4
-  eventually may_evict "$name-0"
-  ok "$manifest: a node can then be drained"
-
   node=$(kubectl get pod "$name-0" -o 'jsonpath={.spec.nodeName}')
   kubectl cordon "$node" >/dev/null
   kubectl taint node "$node" node.kubernetes.io/unschedulable:NoSchedule >/dev/null   # As the controller of nodes would.
@@ -191,6 +175,29 @@ check_placement() {
   kubectl uncordon "$node" >/dev/null
   kubectl taint node "$node" node.kubernetes.io/unschedulable- >/dev/null
   expect_placement '1 1 1' "it returns to its node" "${first[@]}"
+}
+
+# check_placement MANIFEST NAME, after its other checks. Without a kubelet, only force removes a pod that has a node.
+check_placement() {
+  manifest=$1 name=$2
+  local node
+  kubectl config set-context --current --namespace "${manifest%.yaml}" >/dev/null
+  for node in control-plane a b; do add_node "$node"; done
+  kubectl taint node control-plane node-role.kubernetes.io/control-plane:NoSchedule >/dev/null
+  change '"replicas": 3'
+  expect_placement '1 1 \?' "on two nodes, the third server waits"
+  add_node c
+  expect_placement '1 1 1' "on three nodes, each server has its own"
+  check_drain
+
+  change '"replicas": 5'
+  expect_placement '(1 2 2|1 1 3)' "five pods run on three nodes"
+  report up 0 1 2 3 4
+  eventually may_evict "$name-0"
+  ok "$manifest: a node can then be drained"
+
+  # In the store's manifest, all five pods are servers, so any of them may share a node.
+  [ "$manifest" = kubernetes.yaml ] || check_drain
   report up 0
 
   change "$(image v5)"
