@@ -86,6 +86,7 @@ public sealed class HandOverTests() : PatientTestKit(Settings(), "shop")
           cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
           cluster.sharding { retry-interval = 100 ms, state-store-mode = ddata }
           coordinated-shutdown.run-by-actor-system-terminate = off
+          persistence.journal.raft.local = on
         }
         {{RefusedLease.Section}}
         """)
