@@ -60,6 +60,12 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
                 Break();
                 Detach();
                 break;
+
+            // Akka does not disassociate a dial that closes before its handshake.
+            case Disassociated:
+                _akka!.Notify(ev);
+                Detach();
+                break;
             default:
                 _akka!.Notify(ev);
                 break;
