@@ -65,6 +65,8 @@ internal sealed class SnapshotKeeper(
     /// <inheritdoc cref="DiskReserve.Problem"/>
     public string? SpaceProblem => _policy.Reserve.Problem;
 
+    private bool LacksNeeded => _needed > (Newest?.Last.Index ?? LogIndex.Zero);
+
     /// <summary>The new data that this server's disk takes after the applied entries.</summary>
     public DiskRoom MeasureRoom()
     {
@@ -111,7 +113,8 @@ internal sealed class SnapshotKeeper(
     {
         _policy.OnApplied(bytes);
         var copied = Newest is { IsCheckpoint: false } ? Newest.Bytes : 0;
-        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, wantsSnapshot, copied)) Take();
+        var isWanted = wantsSnapshot || LacksNeeded;
+        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, isWanted, copied)) Take();
     }
 
     /// <summary>Takes a snapshot of all that is applied now, if need be after the one in progress.</summary>
@@ -320,7 +323,7 @@ internal sealed class SnapshotKeeper(
     {
         if (replica.IsOutvoted) _backups.RefuseAll(Obstacle!);
         _backups.Answer(Newest);
-        if ((_backups.HasWaiting || _needed > Newest?.Last.Index) && !_policy.IsTaking && _restoring == 0) Take();
+        if ((_backups.HasWaiting || LacksNeeded) && !_policy.IsTaking && _restoring == 0) Take();
     }
 
     public void CompactTo(LogIndex @base)

@@ -83,6 +83,22 @@ public sealed class SnapshotKeeperTests
         Assert.Equal(At(3), _sam.Observer.Hears<SnapshotTaken>().Index);
     }
 
+    [Fact]
+    public void A_needed_snapshot_that_fails_is_taken_again_after_a_pause()
+    {
+        Applies(through: 2);
+        _keeper.TakeSoon();
+        _sam.Machine.Hears<CaptureSnapshot>();
+        _keeper.OnNotWritten(new SnapshotNotWritten("the disk is full"));
+
+        _keeper.OnApplied(bytes: 0);
+        _sam.Machine.HearsNothing();
+
+        _sam.MonotonicClock += SnapshotPolicy.RetryAfter;
+        _keeper.OnApplied(bytes: 0);
+        _sam.Machine.Hears<CaptureSnapshot>();
+    }
+
     private void Applies(int through)
     {
         _applier.Dispatch();
