@@ -14,8 +14,9 @@ internal sealed class LinkCampaign(DeploySetup setup, NodeNetwork network) : IAs
     private static readonly TimeSpan ShortLength = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
 
-    // By then, the processes that Akka's resolver downs have ended.
-    private static readonly TimeSpan ResolverTime = TimeSpan.FromSeconds(35);
+    // By then, a downed process has ended: it is downed within 25 s, and its web server then waits for the
+    // requests of plain actors, which take up to 20 s to fail.
+    private static readonly TimeSpan ResolverTime = TimeSpan.FromSeconds(45);
 
     // By then, a process that has lost the store has ended.
     private static readonly TimeSpan ExpiryTime = TimeSpan.FromSeconds(20);
