@@ -12,7 +12,6 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
-using RaftAkka.Telemetry;
 using RaftAkka.Views.Checking;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
@@ -50,7 +49,7 @@ public sealed class RaftViews : IExtension
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <returns>Creates contexts for queries.</returns>
-    /// <exception cref="RaftConfigurationException">The arguments or the context have mistakes.</exception>
+    /// <exception cref="RaftConfigurationException">An argument or a class has mistakes.</exception>
     /// <exception cref="ArgumentException">The name was started already.</exception>
     public IDbContextFactory<TContext> Start<TContext, THandler>(
         string name, string directory, ViewOptions? options = null)
@@ -63,6 +62,7 @@ public sealed class RaftViews : IExtension
         var services = HandlerScope.ServicesOf(_system);
         var contexts = new ViewContexts<TContext>(services);
         List<string> mistakes = [.. Mistakes(name, directory, options), .. contexts.Mistakes()];
+        mistakes.AddRange(VaryingHandler.MistakesOf(typeof(THandler), typeof(TContext), _system));
         SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
         contexts.CompleteModel();
         var culture = new ViewCulture();
@@ -102,10 +102,6 @@ public sealed class RaftViews : IExtension
         if (!_started.TryAdd(name, view))
             throw new ArgumentException($"This actor system has started the view '{name}' already.");
 
-        foreach (var warning in contexts.Warnings)
-            log.Warning(LogId.ViewModelDoubtful, "The view {0}: {1}", name, warning);
-        if (VaryingHandler.FindIn(typeof(THandler)) is { } varying)
-            log.Warning(LogId.ViewHandlerVaries, "The view {0}: {1}", name, varying);
         if (hasBatchHandler && contexts.BatchObstacle is { } obstacle)
             log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
         view.Start(_system);

@@ -22,10 +22,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
 
     private ViewModel? _model;
 
-    /// <summary>What is doubtful in the model, once <see cref="Mistakes"/> has found none.</summary>
-    public IReadOnlyList<string> Warnings => _model!.Warnings;
-
-    /// <summary>The model's <see cref="ViewModel.BatchObstacle"/>, from then on too.</summary>
+    /// <summary>That of the model, once <see cref="Mistakes"/> has found none.</summary>
     public string? BatchObstacle => _model!.BatchObstacle;
 
     /// <summary>The classes of the application's interceptors, from then on too.</summary>

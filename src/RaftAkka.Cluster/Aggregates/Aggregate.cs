@@ -63,6 +63,7 @@ public abstract class Aggregate<TState> : Aggregate
     }
 
     /// <summary>Returns the state after an event. It must depend on nothing but its arguments.</summary>
+    /// <seealso cref="AllowNonDeterministicAttribute"/>
     protected abstract TState Apply(TState state, object stored);
 
     /// <summary>Adds the handler of a command. It must have no side effects.</summary>

@@ -26,7 +26,7 @@ public sealed class AggregateTest<TState>
     {
         ArgumentNullException.ThrowIfNull(create);
         var aggregate = create();
-        ImmutableState.Require(aggregate);
+        ImmutableState.Require(aggregate.GetType(), typeof(TState), application: []);
         _create = create;
         _self = Recipient.Entity("test", id);
         State = (TState)aggregate.InitialState;

@@ -53,7 +53,6 @@ internal sealed class AggregateType
         HasServices = type.GetConstructors().Any(constructor => constructor.GetParameters() is not []);
 
         var sample = Sample();
-        ImmutableState.Require(sample);
         (State, SampleState) = (sample.StateType, sample.InitialState);
         Label = StateShape.LabelOf(State, sample.Version);
         IsAsyncByInput =

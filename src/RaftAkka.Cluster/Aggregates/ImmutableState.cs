@@ -3,6 +3,7 @@ using System.Collections.ObjectModel;
 using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates;
@@ -26,14 +27,16 @@ internal sealed class ImmutableState(Assembly[] own)
 
     private readonly HashSet<Type> _seen = [];
 
+    /// <param name="aggregate">The class.</param>
+    /// <param name="state">Its state.</param>
+    /// <param name="application">Further assemblies whose private fields count.</param>
     /// <exception cref="InvalidOperationException">The message names the member and the cure.</exception>
-    public static void Require(Aggregate aggregate)
+    public static void Require(Type aggregate, Type state, IEnumerable<Assembly> application)
     {
-        var state = aggregate.StateType;
-        var check = new ImmutableState([state.Assembly, aggregate.GetType().Assembly]);
+        var check = new ImmutableState([state.Assembly, aggregate.Assembly, .. application]);
         if (check.FindFault(state, state.Display(), depth: 0) is { } fault)
             throw new InvalidOperationException(
-                $"The state of {aggregate.GetType().Display()} must be immutable, but {fault}.");
+                $"The state of {aggregate.Display()} must be immutable, but {fault}.");
     }
 
     private static bool IsMutableOfDotNet(Type type) => type switch
@@ -82,12 +85,14 @@ internal sealed class ImmutableState(Assembly[] own)
             : null;
     }
 
-    // An immutable type of a library may have private caches, so only its public surface counts.
+    // An immutable type of a library may have private caches, so only its public surface counts. The
+    // application marks such a cache of its own.
     private IEnumerable<(string Name, Type Type, bool IsWritable)> MembersOf(Type type) =>
         from field in Immutability.FieldsOf(type)
         let name = MemberFinder.NameOf(field)
         let property = Array.Find(type.GetProperties(), one => Construction.AreAlike(one.Name, name))
-        let isVisible = field.IsPublic || own.Contains(field.DeclaringType!.Assembly)
+        let isVisible = field.IsPublic
+            || (own.Contains(field.DeclaringType!.Assembly) && !ReplayedCode.IsExempt(field))
         where isVisible || property is not null
         select isVisible
             ? (name, field.FieldType, !field.IsInitOnly)

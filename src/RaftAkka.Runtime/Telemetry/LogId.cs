@@ -148,10 +148,8 @@ internal enum LogId
     CommandsLookAlike = 876, // An idempotency key cannot tell some commands of one type apart.
     DoubtfulEvent = 877, // A handler stores a value that is hardly meant as an event, such as a tuple.
     ValueNearLimit = 878, // A command, an answer or a decision has passed half of its size limit.
-    AggregateApplyVaries = 880, // The Apply of an aggregate reads a clock or a random number.
     AggregateStateReplaced = 881, // An aggregate has served from a snapshot that its replay contradicts.
     PrefixShared = 890, // An actor or a projection uses an id under the prefix of an aggregate.
-    AggregateFieldsChanged = 891, // The class of an aggregate keeps data in its own fields.
 
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
@@ -198,6 +196,4 @@ internal enum LogId
     ViewRowsOrphaned = 1423, // A view had rows whose parent row was missing.
     ViewNotCleaned = 1424, // A view cannot remove its old data, and retries.
     ViewKeepsEvents = 1425, // The journal keeps deleted events for another release of a view.
-    ViewModelDoubtful = 1426, // A view's model works, but is probably a mistake.
-    ViewHandlerVaries = 1427, // The handler of a view reads a clock or a random number.
 }

@@ -1,41 +1,29 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
+using Akka.Actor;
+using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Views.Checking;
 
-/// <summary>
-/// Looks for a clock or a random number in a view's handler, and in the code of its assembly that it calls.
-/// The value may only go into a log line, so this is worth a warning, and no refusal.
-/// </summary>
+/// <summary>Finds what makes a view's handler write other rows on each instance, or in each build.</summary>
 internal static class VaryingHandler
 {
-    private const BindingFlags Own =
-        BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
-    /// <returns>The warning; null if there is none.</returns>
-    public static string? FindIn(Type handler)
+    public static IEnumerable<string> MistakesOf(Type handler, Type context, ExtendedActorSystem system)
     {
-        var classes = handler.WithBases().Where(one => !one.IsOfDotNet()).ToList();
-        var used = Types.Walk<MemberInfo>(classes.SelectMany(one => one.GetMethods(Own)), UsesOf);
-        return used.FirstOrDefault(VaryingValues.IsSource) is { } source
-            ? $"{handler.Name} uses {VaryingValues.NameOf(source)}. If that value goes into a row, the rows "
-                + "differ between instances, and after a rebuild. Take it from the event or its envelope."
-            : null;
+        if (handler.IsInterface) return [];   // Only the application's services know its class.
 
-        // Libraries such as EF Core read clocks for their own logs. A generic method is read as it is
-        // declared, because it may call itself with ever new type arguments.
-        IEnumerable<MemberInfo> UsesOf(MemberInfo member) =>
-            member is MethodBase { DeclaringType.IsArray: false }
-            && classes.Exists(one => one.Assembly == member.Module.Assembly)
-                ? MethodBodies.UsesOf(BodyOf(member.Module.ResolveMethod(member.MetadataToken)!))
-                    .Select(use => use.Member)
-                : [];
+        var typed = TypedValueSerializer.Of(system)?.Names.Options.Assemblies ?? [];
+        var code = new ReplayedCode(handler, [context.Assembly, .. typed]);
+        var methods = handler.GetInterfaces()
+            .Where(one => one.IsMadeFrom(
+                typeof(IViewHandler<>), typeof(IBatchViewHandler<>), typeof(IErasingViewHandler<>)))
+            .SelectMany(one => handler.GetInterfaceMap(one).TargetMethods).OfType<MethodBase>().ToList();
+        string?[] mistakes =
+        [
+            code.FindVaryingValue(methods, "Take the value from the event or its envelope."),
+            ChangedFields.FindIn(
+                code, methods, "The handler lacks that data after a restart or a failure. Keep it in a row."),
+        ];
+        return mistakes.OfType<string>();
     }
-
-    // The compiler moves the code of an async method or an iterator into a class of its own.
-    private static MethodBase? BodyOf(MethodBase method) =>
-        method.GetCustomAttribute<StateMachineAttribute>() is { } moved
-            ? moved.StateMachineType.GetMethod(nameof(IAsyncStateMachine.MoveNext), Own)
-            : method;
 }

@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.Extensions.Caching.Memory;
+using RaftAkka.Typed;
 using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Models;
@@ -22,15 +23,14 @@ internal sealed class ViewModel
         BatchObstacle = BatchObstacles.Of(model).FirstOrDefault();
         _facts = [.. StableFacts(model, again).Order(StringComparer.Ordinal)];
         _given = new GivenValues(model, again);
-        var invented = new InventedValues(model, _schema, _given);
-        (Mistakes, Warnings) = (invented.Mistakes, invented.Warnings);
+        var invented = ReplayedCode.IsExempt(context.GetType())
+            ? []
+            : InventedValues.InColumns(_schema, _given);
+        Mistakes = [.. InventedValues.InKeys(model), .. invented];
     }
 
     /// <summary>Says why copies with this model would differ, and cannot start.</summary>
     public IReadOnlyList<string> Mistakes { get; }
-
-    /// <summary>Names the columns that differ between copies, although they start.</summary>
-    public IReadOnlyList<string> Warnings { get; }
 
     /// <summary>Names a part that makes events come one at a time; null if the model has none.</summary>
     public string? BatchObstacle { get; }

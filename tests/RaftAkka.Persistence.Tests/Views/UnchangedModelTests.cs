@@ -73,7 +73,7 @@ public sealed class UnchangedModelTests
     }
 
     [Fact]
-    public void A_clock_or_chance_in_seeds_and_defaults_gets_a_warning_and_costs_no_build()
+    public void A_clock_or_chance_in_seeds_and_defaults_is_a_mistake_and_costs_no_build_if_allowed()
     {
         // Each is called once for a start, which then creates its model twice.
         Func<Action<ModelBuilder>>[] starts =
@@ -89,8 +89,7 @@ public sealed class UnchangedModelTests
         Assert.All(starts, start =>
         {
             var model = ModelOf(start());
-            Assert.Empty(model.Mistakes);
-            Assert.Single(model.Warnings);
+            Assert.Single(model.Mistakes);
             Assert.Equal(model.LayoutWith([]).Fingerprint, FingerprintOf(start()));
         });
 
@@ -122,7 +121,7 @@ public sealed class UnchangedModelTests
     }
 
     [Fact]
-    public void Only_a_default_that_no_release_has_accepted_is_refused()
+    public void Only_a_default_that_varies_is_refused_also_in_a_complex_property()
     {
         var model = ModelOf(model =>
         {
@@ -132,8 +131,9 @@ public sealed class UnchangedModelTests
                 .Property(route => route.Stops).HasDefaultValueSql("random()");
         });
 
-        Assert.Contains("Sum.Value", Assert.Single(model.Mistakes), StringComparison.Ordinal);
-        Assert.Contains("Route_Stops", Assert.Single(model.Warnings), StringComparison.Ordinal);
+        Assert.Equal(2, model.Mistakes.Count);
+        Assert.Contains(model.Mistakes, one => one.Contains("Sum.Value", StringComparison.Ordinal));
+        Assert.Contains(model.Mistakes, one => one.Contains("Route_Stops", StringComparison.Ordinal));
     }
 
     private static ViewModel ModelOf(Action<ModelBuilder> release)

@@ -87,9 +87,9 @@ public sealed class ViewModelTests
         Assert.Equal(varies, SqlDefaults.Varies(sql));
 
     [Fact]
-    public void Values_that_each_copy_would_invent_get_a_warning_and_constants_do_not()
+    public void Values_that_each_copy_would_invent_are_mistakes_and_constants_are_not()
     {
-        var warnings = ModelOf(model =>
+        var mistakes = ModelOf(model =>
         {
             var sums = model.Entity<Sum>();
             sums.Property<string>("Sql").HasDefaultValueSql("datetime()");
@@ -109,15 +109,15 @@ public sealed class ViewModelTests
                 Derived = "a",
                 Generated = Guid.Empty,
             });
-        }).Warnings;
+        }).Mistakes;
 
         Assert.Collection(
-            warnings,
-            warning => Assert.StartsWith("The default of Sum.Sql", warning, StringComparison.Ordinal),
-            warning => Assert.Contains("generator of Sum.Generated", warning, StringComparison.Ordinal),
-            warning => Assert.StartsWith("The default of Sum.Chance", warning, StringComparison.Ordinal),
-            warning => Assert.StartsWith("The default of Sum.Static", warning, StringComparison.Ordinal),
-            warning => Assert.StartsWith("The seed data of Sum.Seeded", warning, StringComparison.Ordinal));
+            mistakes,
+            mistake => Assert.StartsWith("The default of Sum.Sql", mistake, StringComparison.Ordinal),
+            mistake => Assert.Contains("generator of Sum.Generated", mistake, StringComparison.Ordinal),
+            mistake => Assert.StartsWith("The default of Sum.Chance", mistake, StringComparison.Ordinal),
+            mistake => Assert.StartsWith("The default of Sum.Static", mistake, StringComparison.Ordinal),
+            mistake => Assert.StartsWith("The seed data of Sum.Seeded", mistake, StringComparison.Ordinal));
     }
 
     private static ViewModel ModelOf(Action<ModelBuilder> release)

@@ -5,9 +5,10 @@ using Akka.Persistence.Query;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using RaftAkka.JournalTesting;
+using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Typed;
 using RaftAkka.Views;
-using RaftAkka.Views.Checking;
 using RaftAkka.Views.Following;
 using static RaftAkka.JournalTesting.DiaryApplication;
 
@@ -20,33 +21,37 @@ public sealed class ViewStartTests : IDisposable
     private readonly TempFolder _folder = new();
 
     [Fact]
-    public async Task A_clock_in_the_seed_data_gets_a_warning_and_the_view_is_built()
+    public async Task A_clock_in_the_seed_data_stops_the_start_unless_the_context_allows_it()
     {
         await using var copy = Copy();
-        using var log = LogOf(copy);
         await copy.BookAsync("a", 1);
 
-        copy.Start<SeededLedger, Bookkeeper>();
+        var refusal = Assert.Throws<RaftConfigurationException>(() => copy.Start<SeededLedger, Bookkeeper>());
+        copy.Start<MarkedLedger, Bookkeeper>();
 
+        Assert.Matches(@"The seed data of Sum.CreatedAt .*\[AllowNonDeterministic\]", refusal.Message);
         Assert.Equal("a=1 seed=0", await copy.ShowAsync());
-        var warning = Assert.IsType<Warning>(Expect(log, "The seed data of Sum.CreatedAt"));
-        Assert.Contains("Give it a constant", $"{warning.Message}", StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_clock_behind_an_await_and_a_lambda_of_the_handler_gets_a_warning()
+    public async Task A_clock_behind_an_await_and_a_lambda_of_the_handler_stops_the_start()
     {
         await using var copy = Copy();
-        using var log = LogOf(copy);
 
-        copy.Start<SumBook, Stamping>();
+        var refusal = Assert.Throws<RaftConfigurationException>(() => copy.Start<SumBook, Stamping>());
 
-        Assert.IsType<Warning>(Expect(log, "The view sums: Stamping uses DateTime.UtcNow."));
+        Assert.Contains("Stamping.Stamp uses DateTime.UtcNow", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_handler_that_only_calls_EF_Core_gets_no_warning_of_a_clock() =>
-        Assert.Null(VaryingHandler.FindIn(typeof(Bookkeeper)));
+    public async Task A_handler_that_keeps_data_in_a_field_without_the_attribute_stops_the_start()
+    {
+        await using var copy = Copy();
+
+        var refusal = Assert.Throws<RaftConfigurationException>(() => copy.Start<SumBook, Numbering>());
+
+        Assert.Contains("in its own fields: _last, _seen. ", refusal.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Each_build_says_why_it_begins()
@@ -121,7 +126,7 @@ public sealed class ViewStartTests : IDisposable
     private LedgerCopy Copy() =>
         new(At(_folder["journal"]), _folder["views"], "akka { loglevel = INFO, loggers = [] }");
 
-    internal sealed class SeededLedger(DbContextOptions<SeededLedger> options) : SumBook(options)
+    internal class SeededLedger(DbContextOptions options) : SumBook(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder)
         {
@@ -129,6 +134,9 @@ public sealed class ViewStartTests : IDisposable
             modelBuilder.Entity<Sum>().HasData(new { Id = "seed", Total = 0L, CreatedAt = DateTime.UtcNow });
         }
     }
+
+    [AllowNonDeterministic]
+    internal sealed class MarkedLedger(DbContextOptions<MarkedLedger> options) : SeededLedger(options);
 
     internal sealed class InterceptedLedger(DbContextOptions<InterceptedLedger> options) : SumBook(options)
     {
@@ -150,6 +158,23 @@ public sealed class ViewStartTests : IDisposable
 
         private static long Stamp<T>(bool isNested = false) =>
             isNested ? Stamp<List<T>>() : DateTime.UtcNow.Ticks;
+    }
+
+    internal sealed class Numbering : IViewHandler<SumBook>
+    {
+        private readonly HashSet<string> _seen = [];
+        private int _last;
+
+        [AllowNonDeterministic]
+        private int _calls;
+
+        public async Task HandleAsync(
+            EventEnvelope envelope, SumBook rows, CancellationToken cancellationToken)
+        {
+            _calls++;
+            if (_seen.Add(envelope.PersistenceId))
+                await rows.AddAsync(new Sum { Id = $"{++_last}" }, cancellationToken);
+        }
     }
 
     private sealed class Harmless : DbConnectionInterceptor;

@@ -49,10 +49,6 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
-        foreach (var warning in types.Select(type => ChangedFields.FindIn(type.Class)).OfType<string>())
-            instance.Log.Warning(LogId.AggregateFieldsChanged, "{0}", warning);
-        foreach (var warning in types.Select(VaryingApply.FindIn).OfType<string>())
-            instance.Log.Warning(LogId.AggregateApplyVaries, "{0}", warning);
         foreach (var warning in types.SelectMany(instance.Values.FindLookAlikes))
             instance.Log.Warning(LogId.CommandsLookAlike, "{0}", warning);
 

@@ -27,9 +27,10 @@ internal sealed class InputValues(ExtendedActorSystem system)
     public byte[] ToBinary(object value) => Serialization.WithTransport(
         system, (Serializer, value), static of => of.Serializer.ToBinary(of.value));
 
-    /// <exception cref="InvalidOperationException">A type is no typed value, or the state varies.</exception>
+    /// <exception cref="InvalidOperationException">A type is no typed value, or replays vary.</exception>
     public void RequireTypesOf(AggregateType type)
     {
+        ReplayCheck.Require(type, Serializer.Names.Options.Assemblies);
         var requests = type.IsAsyncByInput.Keys.Where(input => input.Kind != InputKind.Message);
         foreach (var value in requests.Select(input => input.Input).Append(type.SampleState.GetType()))
             if (Serializer.Names.Of(value) is null)

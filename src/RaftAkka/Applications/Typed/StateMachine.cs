@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using RaftAkka.Protocol;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed.Json;
@@ -33,6 +34,9 @@ public abstract class StateMachine<TState, TCommand, TResult>
     : IStateMachine, ICommandValidator, IStateDigest, IHasTypeWarnings, IKnowsCommandType
     where TState : notnull
 {
+    // The simulator creates thousands of machines. The value is the mistake of a class, or null.
+    private static readonly ConcurrentDictionary<Type, string?> ReadClasses = new();
+
     private readonly Shape _shape;
     private readonly IStateMachineCodec _codec;
     private readonly IReadOnlyDictionary<string, QueryCall> _queries;
@@ -42,7 +46,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
     /// <param name="initial">The state before the first command; the same on every server.</param>
     /// <param name="codec">The codec; null for <see cref="JsonStateMachineCodec.Default"/>.</param>
     /// <exception cref="NotSupportedException">
-    /// A snapshot would not contain the whole state, or two types of queries have the same name.
+    /// A snapshot would not contain the whole state, two types of queries have the same name, or <see
+    /// cref="Apply"/> reads a clock or a random number without <see cref="AllowNonDeterministicAttribute"/>.
     /// </exception>
     protected StateMachine(TState initial, IStateMachineCodec? codec = null)
     {
@@ -51,6 +56,9 @@ public abstract class StateMachine<TState, TCommand, TResult>
             ?? ShapeCatalog.Foreign.Of(typeof(TState));
         _codec.CheckState(typeof(TState));
         CheckInitialState();
+        if (ReadClasses.GetOrAdd(GetType(), FindVaryingValue) is { } mistake)
+            throw new NotSupportedException(mistake);
+
         _queries = QueryCall.AllOf(this);
     }
 
@@ -149,6 +157,15 @@ public abstract class StateMachine<TState, TCommand, TResult>
                 $"The snapshot's state cannot be decoded as {typeof(TState).Name}: {e.Message} "
                 + UndecodableCommandException.Cure, e);
         }
+    }
+
+    private string? FindVaryingValue(Type machine)
+    {
+        Func<TCommand, CommandContext, TResult> apply = Apply;
+        var values = Types.Walk([typeof(TState), typeof(TCommand)], type => type.GenericTypeArguments)
+            .Where(type => !type.IsOfDotNet());
+        return new ReplayedCode(machine, values.Select(type => type.Assembly))
+            .FindVaryingValue([apply.Method], "Use context.Time, or put the value into the command.");
     }
 
     private void CheckInitialState()

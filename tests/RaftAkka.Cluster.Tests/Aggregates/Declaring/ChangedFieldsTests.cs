@@ -1,18 +1,23 @@
 using System.Collections.Immutable;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Declaring;
 
 public sealed class ChangedFieldsTests
 {
     [Fact]
-    public void Each_field_that_a_handler_or_Apply_changes_is_named() => Assert.StartsWith(
+    public void Each_field_that_a_handler_or_Apply_changes_stops_the_start() => Assert.StartsWith(
         "Forgetful changes data in its own fields: Last, _applied, _awaited, _calls, _seen. ",
-        ChangedFields.FindIn(typeof(Forgetful)));
+        ReplayCheckTests.RefusalOf(typeof(Forgetful)));
 
     [Fact]
     public void Services_and_tables_that_only_the_constructor_fills_are_fine() =>
-        Assert.Null(ChangedFields.FindIn(typeof(Tidy)));
+        Assert.Null(ReplayCheckTests.RefusalOf(typeof(Tidy)));
+
+    [Fact]
+    public void A_marked_field_and_a_change_of_another_collection_are_fine() =>
+        Assert.Null(ReplayCheckTests.RefusalOf(typeof(Caching)));
 
     internal sealed record Tick : ICommand;
 
@@ -62,5 +67,34 @@ public sealed class ChangedFieldsTests
         private TimeProvider Clock { get; set; }
 
         protected override string Apply(string state, object stored) => state;
+    }
+
+    internal sealed class Caching : Aggregate<string>
+    {
+        private readonly Dictionary<string, int> _prices = [];
+        private readonly List<string> _audit;
+
+        [AllowNonDeterministic]
+        private string? _upper;
+
+        public Caching(List<string> audit)
+            : base("")
+        {
+            _audit = audit;
+            FillPrices();
+            Handle<Tick>((state, _) => Store(_upper ??= state.ToUpperInvariant(), Runs++));
+            Handle<Tock>((state, _) =>
+            {
+                _audit.Add(state);
+                return Store(new Dictionary<string, int> { [state] = _prices[state] }.Count);
+            });
+        }
+
+        [AllowNonDeterministic]
+        private int Runs { get; set; }
+
+        protected override string Apply(string state, object stored) => state;
+
+        private void FillPrices() => _prices.Add("tea", 1);
     }
 }

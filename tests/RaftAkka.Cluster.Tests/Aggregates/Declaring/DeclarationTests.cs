@@ -102,7 +102,12 @@ public sealed class DeclarationTests
         }
     }
 
-    private static AggregateType TypeWith(Type member) => TypeOf(typeof(Holding<>).MakeGenericType(member));
+    private static AggregateType TypeWith(Type member)
+    {
+        var type = TypeOf(typeof(Holding<>).MakeGenericType(member));
+        ReplayCheck.Require(type, application: []);
+        return type;
+    }
 
     private static AggregateType TypeOf(Type aggregate) =>
         new(aggregate, "a", new AggregateOptions("a"), new ServiceCollection().BuildServiceProvider());

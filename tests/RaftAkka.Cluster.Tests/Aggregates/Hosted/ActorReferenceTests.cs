@@ -60,7 +60,8 @@ public sealed class ActorReferenceTests : IDisposable
     // If this changes, SnapshotWriter has to add the address, too.
     [Fact]
     public void No_state_has_a_reference() =>
-        Assert.Throws<InvalidOperationException>(() => ImmutableState.Require(new Pinboard()));
+        Assert.Throws<InvalidOperationException>(
+            () => ImmutableState.Require(typeof(Pinboard), new Pinboard().StateType, application: []));
 
     public void Dispose() => _folder.Dispose();
 

@@ -1,0 +1,17 @@
+namespace RaftAkka.Typed;
+
+/// <summary>
+/// Exempts code from the check for determinism at the start, because its effect reaches no state and no row.
+/// Examples are a time that only goes into a log line, and a field that is only a cache.
+/// </summary>
+/// <remarks>
+/// Without it, the start fails if the <c>Apply</c> of an aggregate or a state machine, or the handler of a
+/// view, reads a clock or a random number, or if an aggregate or a view's handler changes its own fields. On
+/// a method, it also covers all that the method calls. On a view's context, it covers the model's defaults,
+/// value generators and seed data.
+/// </remarks>
+[AttributeUsage(
+    AttributeTargets.Class | AttributeTargets.Constructor | AttributeTargets.Method
+    | AttributeTargets.Property | AttributeTargets.Field,
+    Inherited = false)]
+public sealed class AllowNonDeterministicAttribute : Attribute;

@@ -1,0 +1,122 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed;
+
+/// <summary>One use of a field or a method in the body of another method.</summary>
+internal readonly record struct CodeUse(MethodBase User, MemberInfo Used, bool IsStore);
+
+/// <summary>
+/// Follows the calls of a class whose code a replay runs again. A finding stops the start, so it stays within
+/// the application's assemblies, enters no logger, and guesses no implementation of an interface.
+/// </summary>
+/// <param name="owner">The aggregate, the state machine or the view's handler.</param>
+/// <param name="application">Assemblies of the application, besides those of the owner and its bases.</param>
+internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application)
+{
+    private const int ConstructorDepthMax = 4;
+
+    private readonly HashSet<Assembly> _own =
+        [.. application, .. ClassesOf(owner).Select(one => one.Assembly)];
+
+    /// <summary>The owner and its bases, without those of RaftAkka and .NET.</summary>
+    public List<Type> Classes { get; } = [.. ClassesOf(owner)];
+
+    /// <summary>Whether a member, its property or a class around it has the attribute.</summary>
+    public static bool IsExempt(MemberInfo member) =>
+        member.IsDefined(typeof(AllowNonDeterministicAttribute), inherit: false)
+        || (member.DeclaringType is { } type && (member is not Type || member.Name[0] == '<')
+            && (IsExempt(type) || type.GetProperties(Types.Own | Types.Statics).Any(property =>
+                IsPartOf(property, member) && property.IsDefined(typeof(AllowNonDeterministicAttribute)))));
+
+    /// <summary>The compiler moves the code of an async method or an iterator into a class.</summary>
+    public static MethodBase? BodyOf(MethodBase method) =>
+        method.GetCustomAttribute<StateMachineAttribute>() is { } moved
+            ? moved.StateMachineType.GetMethod(nameof(IAsyncStateMachine.MoveNext), Types.Own)
+            : method;
+
+    /// <summary>Says which clock or random number some methods reach; null if they reach none.</summary>
+    /// <param name="roots">The methods.</param>
+    /// <param name="cure">Says where to take the value from.</param>
+    public string? FindVaryingValue(IEnumerable<MethodBase> roots, string cure) => UsesFrom(roots)
+        .Where(use => VaryingValues.IsSource(use.Used) && !IsExempt(use.Used))
+        .Select(use => $"{owner.Display()} is not deterministic: {Describe(use.User)} uses "
+            + $"{VaryingValues.NameOf(use.Used)}, so each instance and each replay gets another result. "
+            + $"{cure} If the value only goes into a log or a metric, mark that method with "
+            + "[AllowNonDeterministic].")
+        .FirstOrDefault();
+
+    /// <summary>What some methods use, themselves or through the application's other methods.</summary>
+    public IEnumerable<CodeUse> UsesFrom(IEnumerable<MethodBase> roots) => IsExempt(owner) ? []
+        : Types.Walk(Checked(roots, caller: null), CalledBy).SelectMany(method => UsesOf(method, [], 0));
+
+    // The base classes of state machines and aggregates are in these two assemblies.
+    private static IEnumerable<Type> ClassesOf(Type owner) => owner.WithBases().TakeWhile(one =>
+        !one.IsOfDotNet() && one.Assembly.GetName().Name is not ("RaftAkka" or "RaftAkka.Cluster"));
+
+    private static bool IsPartOf(PropertyInfo property, MemberInfo member) => member is FieldInfo field
+        ? MemberFinder.NameOf(field) == property.Name
+        : property.GetAccessors(nonPublic: true).Any(member.HasSameMetadataDefinitionAs);
+
+    private static bool IsLogger(Type type) =>
+        type.GetInterfaces().Any(one => one.Name is "ILogger" or "ILoggingAdapter");
+
+    // The compiler names a lambda and a local function after the method around them, as in <Apply>b__0_0.
+    private static string Describe(MethodBase method)
+    {
+        var type = method.DeclaringType!;
+        while (type.Name[0] == '<' && type.DeclaringType is { } outer) type = outer;
+        var name = method.Name.TrimStart('<').Split('>')[0];
+        return name == ConstructorInfo.ConstructorName
+            ? $"an initializer or constructor of {type.Display()}"
+            : $"{type.Display()}.{name}";
+    }
+
+    private IEnumerable<MethodBase> CalledBy(MethodBase caller) =>
+        Checked(UsesOf(caller, [], 0).Select(use => use.Used).OfType<MethodInfo>(), caller);
+
+    // A generic method is read as it is declared, because it may call itself with ever new type arguments.
+    private IEnumerable<MethodBase> Checked(IEnumerable<MethodBase> methods, MethodBase? caller) =>
+        from called in methods
+        where called.DeclaringType is { IsArray: false } && _own.Contains(called.Module.Assembly)
+        let method = OverrideOf(called, caller)
+        where !IsExempt(method) && !IsLogger(method.DeclaringType!)
+        select (MethodBase)method.DeclaringType!.Definition().GetMemberWithSameMetadataDefinitionAs(method);
+
+    // Only the owner's class is known. An override that calls its own slot calls its base.
+    private MethodBase OverrideOf(MethodBase called, MethodBase? caller)
+    {
+        if (called is not MethodInfo { IsVirtual: true } method) return called;
+
+        var slot = method.GetBaseDefinition();
+        return caller is MethodInfo own && Fills(own) ? called
+            : Classes.SelectMany(one => one.GetMethods(Types.Own)).FirstOrDefault(Fills) ?? called;
+
+        bool Fills(MethodInfo other) => other.GetBaseDefinition().HasSameMetadataDefinitionAs(slot);
+    }
+
+    // Constructors count as a part of their caller. In "new Row { Id = id }", the initializer of Id may call
+    // Guid.NewGuid without any effect, so this reads backwards, and skips statements that are overwritten.
+    private IEnumerable<CodeUse> UsesOf(MethodBase method, List<MemberInfo> setLater, int depth)
+    {
+        var isOverwritten = false;
+        foreach (var (used, isStore) in Enumerable.Reverse(MethodBodies.UsesOf(BodyOf(method))))
+        {
+            if (isStore)
+                isOverwritten =
+                    method is ConstructorInfo && setLater.Exists(used.HasSameMetadataDefinitionAs);
+            if (isOverwritten) continue;
+
+            yield return new CodeUse(method, used, isStore);
+            if (isStore) setLater.Add(used);
+            if (used is MethodInfo { Name: ['s', 'e', 't', '_', ..] } setter)
+                setLater.AddRange(
+                    MethodBodies.UsesOf(setter).Where(use => use.IsStore).Select(use => use.Member));
+            if (used is not ConstructorInfo made || depth == ConstructorDepthMax) continue;
+
+            foreach (var own in Checked([made], method))
+                foreach (var use in UsesOf(own, [.. setLater], depth + 1)) yield return use;
+        }
+    }
+}
