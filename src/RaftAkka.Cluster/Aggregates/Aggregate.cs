@@ -212,6 +212,11 @@ public abstract class Aggregate<TState> : Aggregate
                     "An event is null, or is a collection. To store an event and a list of events, write "
                     + "Store([first, .. others]).",
                     nameof(events));
+            if (Array.Exists(all, IsUnnamedGroup))
+                throw new ArgumentException(
+                    "An event is a tuple or an anonymous object, which Apply would get as a whole. Give each "
+                    + "event a named type, such as a record, and write Store(first, second).",
+                    nameof(events));
             return With(new StoreStep(all));
         }
 
@@ -281,6 +286,11 @@ public abstract class Aggregate<TState> : Aggregate
             var step = new AnswerStep((state, version) => answer((TState)state, version));
             return new(_handlers.Track(step, Last));
         }
+
+        // Only a compiler can give a type a name that begins with '<'.
+        private static bool IsUnnamedGroup(object value) => value.GetType() is var type
+            && (type.Name is ['<', ..] || type.IsMadeFrom(typeof(KeyValuePair<,>))
+                || (value is ITuple && type.IsOfDotNet()));
 
         private Changes With(Step step) => new(_handlers, _handlers.Track(step, Last));
     }

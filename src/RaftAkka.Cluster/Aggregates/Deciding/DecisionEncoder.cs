@@ -49,11 +49,7 @@ internal readonly struct DecisionEncoder(
             if (step is ReminderStep reminder) changes.Add(ReminderOf(reminder));
         }
 
-        foreach (var one in events)
-        {
-            services.Instance.Values.RequireNoIgnoredValue(one);
-            services.Instance.DoubtfulEvents.Check(services.Type.Class, one);
-        }
+        foreach (var one in events) services.Instance.Values.RequireNoIgnoredValue(one);
 
         var (encoded, state) =
             services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events, work.Headers);

@@ -7,7 +7,6 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
 
@@ -24,8 +23,6 @@ internal sealed record InstanceServices(
 
     /// <summary>Null without real threads.</summary>
     public FloodControl? Floods { get; init; }
-
-    public DoubtfulEvents DoubtfulEvents { get; } = new(Log);
 
     public LoadLimiter Loads { get; init; } = new(Scheduler, loadsMax: 32, isShortOfMemory: () => false);
 

@@ -38,16 +38,15 @@ public sealed class EarlyWarningTests : CartTest
     }
 
     [Theory]
-    [InlineData(0, 0), InlineData(1, 1), InlineData(2, 1), InlineData(3, 1), InlineData(4, 1)]
-    public void A_tuple_or_an_anonymous_object_is_stored_as_one_event_with_a_warning(int form, int warnings)
+    [InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
+    public void A_tuple_or_an_anonymous_object_is_refused_as_an_event(int form)
     {
         Start<Careless>();
         Caller = NewCaller<Careless>();
 
-        Assert.Equal((1, 2), (End(Send(new Keep(form))), End(Send(new Keep(form)))));
+        Fails(Send(new Keep(form)), AggregateFailure.Faulted);
 
-        Assert.Equal(
-            warnings, Log.Lines.Count(line => line.Contains("as one event", StringComparison.Ordinal)));
+        Assert.Equal(1, End(Send(new Keep(0))));
     }
 
     [Fact]
