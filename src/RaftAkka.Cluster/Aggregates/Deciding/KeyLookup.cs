@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
@@ -44,12 +45,14 @@ internal static class KeyLookup
         }
     }
 
-    private static Outcome? OutcomeOf(WaitingRequest command, UsedKey? used, long expired) => used switch
+    private static Outcome? OutcomeOf(WaitingRequest command, UsedKey? used, long expired)
     {
-        null => command.Key.Expiry <= expired ? new KeyExpired(expired) : null,
-        { Fingerprint: null } => OfEntity,
-        _ when !used.Fingerprint.SequenceEqual(command.Fingerprint) => OfOtherCommand,
-        { Outcome: null } => new AnswerExpired(),
-        _ => Outcome.Decode(used.Outcome),
-    };
+        if (used is null) return command.Key.Expiry <= expired ? new KeyExpired(expired) : null;
+        if (used.Fingerprint is not { } firstHash) return OfEntity;
+
+        byte[] secondHash = [];
+        var outcome = used.Outcome is { } bytes ? Outcome.Decode(bytes, out secondHash) : new AnswerExpired();
+        var isRetry = Fingerprint.Match([.. firstHash, .. secondHash], command.Fingerprint);
+        return isRetry ? outcome : OfOtherCommand;
+    }
 }

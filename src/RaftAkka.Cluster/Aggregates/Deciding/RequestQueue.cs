@@ -103,7 +103,7 @@ internal sealed class RequestQueue(string id, EngineServices services)
     {
         var key = HashedKey.Of(request.Key);
         foreach (var one in _all)
-            if (one.HashedKey == key && one.Fingerprint.SequenceEqual(request.Fingerprint)) return one;
+            if (one.HashedKey == key && Fingerprint.Match(one.Fingerprint, request.Fingerprint)) return one;
         return null;
     }
 

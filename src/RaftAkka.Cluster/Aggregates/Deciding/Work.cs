@@ -75,8 +75,9 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
     public override object ReadInput() => services.Instance.Values.Serializer.FromBinary(body.Bytes, Name);
 
-    public override DecisionCause CauseWith(Outcome outcome) =>
-        new DecidedCommand(Key, Fingerprint, outcome.Encode());
+    public override DecisionCause CauseWith(Outcome outcome) => new DecidedCommand(
+        Key, Values.Fingerprint.FirstHash(Fingerprint),
+        outcome.Encode(Values.Fingerprint.SecondHash(Fingerprint)));
 
     // A call can begin again with a later expiry after its handler has run, so only the key's kind counts.
     protected override void WriteIdentity(Packer fields) =>

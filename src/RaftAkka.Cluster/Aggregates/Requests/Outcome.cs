@@ -25,10 +25,14 @@ internal abstract record Outcome
     public static string ReasonOf(Exception cause) =>
         $"{MessageText.Line(cause.Message.ReplaceLineEndings(" ")).TrimEnd('.')}.";
 
-    public static Outcome Decode(ReadOnlySpan<byte> bytes)
+    public static Outcome Decode(ReadOnlySpan<byte> bytes) => Decode(bytes, out _);
+
+    /// <param name="bytes">The outcome's bytes.</param>
+    /// <param name="secondHash">That of the command's <see cref="Fingerprint"/>; empty without one.</param>
+    public static Outcome Decode(ReadOnlySpan<byte> bytes, out byte[] secondHash)
     {
         var fields = new Unpacker(bytes);
-        return (Kind)fields.Number() switch
+        Outcome outcome = (Kind)fields.Number() switch
         {
             Kind.Answered => new Answered(TypedBytes.Read(ref fields)),
             Kind.Refused => new Refused(fields.Text(), fields.Text()),
@@ -42,12 +46,14 @@ internal abstract record Outcome
             Kind.KeyExpired => new KeyExpired(fields.Number()),
             _ => new InDoubt("Its outcome has a later format: upgrade RaftAkka.Cluster."),
         };
+        secondHash = outcome is Answered or Refused && fields.HasMore ? fields.Bytes().ToArray() : [];
+        return outcome;
     }
 
-    public byte[] Encode()
+    public byte[] Encode(ReadOnlySpan<byte> secondHash = default)
     {
         using var fields = new Packer();
-        return (this switch
+        var written = this switch
         {
             Answered(var answer) => answer.WriteTo(Begin(Kind.Answered)),
             Refused(var code, var reason) => Begin(Kind.Refused).Text(code).Text(reason),
@@ -58,7 +64,8 @@ internal abstract record Outcome
             Postponed(var reason) => Begin(Kind.Postponed).Text(reason),
             InDoubt(var reason) => Begin(Kind.InDoubt).Text(reason),
             _ => Begin(Kind.KeyExpired).Number(((KeyExpired)this).Through),
-        }).ToArray();
+        };
+        return (secondHash.IsEmpty ? written : written.Bytes(secondHash)).ToArray();
 
         Packer Begin(Kind kind) => fields.Number((long)kind);
     }

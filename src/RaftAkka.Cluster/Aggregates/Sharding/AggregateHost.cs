@@ -49,8 +49,6 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
-        foreach (var warning in types.SelectMany(instance.Values.FindLookAlikes))
-            instance.Log.Warning(LogId.CommandsLookAlike, "{0}", warning);
 
         var calls = new CallTable(instance.Scheduler);
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);

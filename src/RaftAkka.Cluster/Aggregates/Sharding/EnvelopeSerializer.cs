@@ -22,6 +22,7 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
     // Release 0.8.0 reads no other form.
     private const int RetryQuestionMark = 1;
     private const int ProbeMark = 1;
+    private const int SecondHashMark = 2;
 
     private readonly ArrivedBodies _arrived = new();
 
@@ -73,9 +74,11 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
     private static Packer Write(Packer fields, AggregateRequest request)
     {
         fields.Number(request.CallId).Number((long)request.Kind).Text(request.Id);
-        request.Key.WriteTo(fields).Bytes(request.Fingerprint);
+        request.Key.WriteTo(fields).Bytes(Fingerprint.FirstHash(request.Fingerprint).Span);
         fields.Number(Math.Max((request.Deadline - Now).Ticks, 0)).Bytes(Spans.Encode(request.Trace));
-        return request.Body is { } body ? body.WriteTo(fields.Number(1)) : fields.Number(0);
+        fields = request.Body is { } body ? body.WriteTo(fields.Number(1)) : fields.Number(0);
+        var secondHash = Fingerprint.SecondHash(request.Fingerprint);
+        return secondHash.IsEmpty ? fields : fields.Number(SecondHashMark).Bytes(secondHash);
     }
 
     // The receiver of a probe uses only the call id, which holds the number of the shard.
@@ -88,7 +91,10 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
     private ShardEnvelope ReadRequestOrProbe(ref Unpacker fields)
     {
         var (shard, request) = (fields.Text(), ReadRequest(ref fields));
-        return fields.HasMore && fields.Number() == ProbeMark
+        var mark = fields.HasMore ? fields.Number() : 0;
+        if (mark == SecondHashMark)
+            request = request with { Fingerprint = [.. request.Fingerprint, .. fields.Bytes()] };
+        return mark == ProbeMark
             ? new ShardProbe((int)request.CallId)
             : new RequestEnvelope(shard, _arrived.Add(request));
     }

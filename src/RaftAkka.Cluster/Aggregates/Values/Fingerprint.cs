@@ -16,7 +16,12 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 /// defaults, so it survives a new member, and a rename that keeps its stored name. The journal keeps
 /// fingerprints for good, so these bytes are a format.
 /// </summary>
-internal sealed class Fingerprint(TypedValueSerializer serializer)
+/// <remarks>
+/// The first hash sees neither the name of a static instance nor the order of an ordered dictionary. A
+/// command with such a part has a second hash that does. Release 0.8.0 compares whole fingerprints, so the
+/// second hash travels behind the request and is stored behind the outcome, where that release ignores it.
+/// </remarks>
+internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond)
 {
     private const int Bytes = 16;
     private const int DepthMax = 256;
@@ -26,26 +31,44 @@ internal sealed class Fingerprint(TypedValueSerializer serializer)
 
     private static readonly ConcurrentDictionary<Slot, bool> IsExempt = new();
 
+    private bool _needsSecond;
+
     /// <exception cref="SerializationException">The command has a cycle.</exception>
     public static byte[] Of(object command, TypedValueSerializer serializer)
     {
-        using var fields = new Packer();
-        new Fingerprint(serializer).WriteWithName(fields, command, depth: 0);
-        return SHA256.HashData(fields.Written)[..Bytes];
+        var first = new Fingerprint(serializer, isSecond: false);
+        var hash = first.HashOf(command);
+        return first._needsSecond
+            ? [.. hash, .. new Fingerprint(serializer, isSecond: true).HashOf(command)]
+            : hash;
     }
 
-    /// <summary>What a value adds to the fingerprint of a command that has it in such a member.</summary>
-    public static byte[] OfPart(object? value, Shape declared, TypedValueSerializer serializer)
+    /// <summary>Empty for a command without a key.</summary>
+    public static ReadOnlyMemory<byte> FirstHash(byte[] fingerprint) =>
+        fingerprint.AsMemory(0, Math.Min(Bytes, fingerprint.Length));
+
+    /// <summary>Empty for most commands.</summary>
+    public static ReadOnlySpan<byte> SecondHash(byte[] fingerprint) =>
+        fingerprint.AsSpan(Math.Min(Bytes, fingerprint.Length));
+
+    /// <summary>The second hash only counts if both have one.</summary>
+    public static bool Match(byte[] one, byte[] other) => one.Length == other.Length
+        ? one.SequenceEqual(other)
+        : FirstHash(one).Span.SequenceEqual(FirstHash(other).Span);
+
+    private static bool Covers(Slot member) => !member.IsCache && !IsExempt.GetOrAdd(member, HasAttribute);
+
+    // The order of a sorted collection follows from its items.
+    private static bool HasChosenOrder(Shape shape) =>
+        shape is { IsCollectionInterface: false, Container: { IsOrdered: true } container }
+        && container.ComparerType?.IsMadeFrom(typeof(IComparer<>)) != true;
+
+    private byte[] HashOf(object command)
     {
         using var fields = new Packer();
-        new Fingerprint(serializer).Write(fields, value, declared, depth: 0);
-        return fields.ToArray();
+        WriteWithName(fields, command, depth: 0);
+        return SHA256.HashData(fields.Written)[..Bytes];
     }
-
-    public static bool Covers(Slot member) => !member.IsCache && !IsExempt.GetOrAdd(member, HasAttribute);
-
-    /// <summary>Whether the order of the items in such a collection is left out.</summary>
-    public static bool IsSetOrDictionary(Type collection) => collection.ArgumentsAs(Unordered) is not null;
 
     private void WriteWithName(Packer fields, object value, int depth) =>
         Write(fields.Text(serializer.Manifest(value)), value, serializer.ShapeOf(value), depth);
@@ -75,6 +98,12 @@ internal sealed class Fingerprint(TypedValueSerializer serializer)
         }
 
         fields.Text(declared.NameOf(shape) ?? "");
+        if (shape.Statics.ConstantName(value) is { } constant)
+        {
+            _needsSecond = true;
+            if (isSecond) fields.Text(constant);
+        }
+
         WriteMembers(fields, value, shape, depth);
         if (shape.Container is not null) WriteItems(fields, value, shape, depth);
     }
@@ -122,7 +151,9 @@ internal sealed class Fingerprint(TypedValueSerializer serializer)
         }
 
         // The order of a set differs between processes. An interface may hold one, or a list.
-        if (IsSetOrDictionary(value.GetType())
+        var isSetOrDictionary = value.GetType().ArgumentsAs(Unordered) is not null;
+        _needsSecond |= isSetOrDictionary && HasChosenOrder(shape);
+        if ((isSetOrDictionary && !(isSecond && HasChosenOrder(shape)))
             || shape is { IsCollectionInterface: false, Container.IsOrdered: false })
             items.Sort((left, right) => left.AsSpan().SequenceCompareTo(right));
         fields.Number(items.Count);

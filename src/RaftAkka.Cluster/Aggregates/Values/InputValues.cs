@@ -45,10 +45,6 @@ internal sealed class InputValues(ExtendedActorSystem system)
                 + "event.");
     }
 
-    /// <summary>The warnings of commands that an idempotency key cannot tell apart.</summary>
-    public IEnumerable<string> FindLookAlikes(AggregateType type) =>
-        LookAlikeCommands.FindIn(type, Serializer);
-
     /// <exception cref="SerializationException">An ignored member is set.</exception>
     public void RequireNoIgnoredValue(object input)
     {

@@ -1,9 +1,11 @@
+using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
 using RaftAkka.Typed;
@@ -51,10 +53,13 @@ public sealed class ActorReferenceTests : IDisposable
         await using var first = await StartAsync(_folder["data"]);
         var (asker, _) = BeginAsk(first);
         var typed = TypedValueSerializer.Of((ExtendedActorSystem)first.System)!;
+        var command = new Greet(asker);
+        using var fields = new Packer();
+        fields.Text(typed.Manifest(command)).Number(1).Text("")
+            .Number(1).Text(typed.ShapeOf(command).Members.Single().StoredName)
+            .Number(1).Bytes(Encoding.Unicode.GetBytes($"\"{asker.Path}\"")).Number(0);
 
-        var part = Fingerprint.OfPart(asker, typed.ShapeOf(new Greet(asker)).Members.Single().Shape, typed);
-
-        Assert.True(part.AsSpan().EndsWith(Encoding.Unicode.GetBytes($"\"{asker.Path}\"")));
+        Assert.Equal(SHA256.HashData(fields.Written)[..16], Fingerprint.Of(command, typed));
     }
 
     // If this changes, SnapshotWriter has to add the address, too.
