@@ -13,7 +13,7 @@ namespace RaftAkka.Typed.Json;
 ///         each optional, in order
 /// content "$static":name | "$value":text | "$json":a converter's JSON | members, "$items":[value]
 ///         | "$converted":a listed converter's JSON
-/// member  "Name":value, or "Name?":value if that is its default: a reader without the member skips it
+/// member  "Name":value, or "Name?":value if it is the default or ignorable: a reader without it skips it
 /// </code>
 /// Only messages have "$converted", and "$case?", which release 0.5.0 skips as an unused member.
 /// </summary>

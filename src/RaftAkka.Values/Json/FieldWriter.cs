@@ -157,7 +157,7 @@ internal sealed class FieldWriter(
                 throw new JsonException(
                     $"{shape.Type.Display()}.{member.Name} is null, which its type forbids.");
 
-            var isUnused = shape.Construction.IsDefault(member, value);
+            var isUnused = member.IsIgnorable(role) || shape.Construction.IsDefault(member, value);
             json.WritePropertyName(isUnused ? member.StoredName + FieldFormat.Unused : member.StoredName);
 
             // The type's own code casts a private object, so a JsonElement cannot take its place.

@@ -173,7 +173,8 @@ internal sealed class PlainWriter(
 
     private ReadOnlySpan<byte> ColonOf(Slot[] members, object owner, Shape shape) =>
         role != ValueRole.Reply && members is not []
-        && Array.TrueForAll(members, one => shape.Construction.IsDefault(one, one.Get(owner)))
+        && Array.TrueForAll(
+            members, one => one.IsIgnorable(role) || shape.Construction.IsDefault(one, one.Get(owner)))
             ? " :"u8
             : default;
 

@@ -5,9 +5,14 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RaftAkka.Typed.Shapes;
 
+/// <summary>An attribute that lets a reader without a member skip its value in a message.</summary>
+internal interface IMarksIgnorable;
+
 /// <summary>A member of a type: a field, or a property that stands for ignored fields.</summary>
 internal sealed class Slot(ShapeCatalog catalog, Type type)
 {
+    private bool? _isIgnorable;
+
     /// <summary>The name in the source code.</summary>
     public required string Name { get; init; }
 
@@ -72,6 +77,18 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
         : Json.ShouldSerialize is not null || Json.IsExtensionData
             || options.DefaultIgnoreCondition != JsonIgnoreCondition.Never
             || (!IsSetByJson && (options.IgnoreReadOnlyProperties || options.IgnoreReadOnlyFields));
+
+    /// <summary>Whether a reader without the member may skip it, even if it has not its default.</summary>
+    public bool IsIgnorable(ValueRole role) =>
+        role == ValueRole.Message && (_isIgnorable ??= HasAttribute(typeof(IMarksIgnorable)));
+
+    /// <summary>Whether the field or its property has an attribute.</summary>
+    public bool HasAttribute(Type attribute)
+    {
+        var properties = Field?.DeclaringType!.GetProperties(Types.Own).Where(one => one.Name == Name) ?? [];
+        ICustomAttributeProvider?[] places = [Field, Json?.AttributeProvider, .. properties];
+        return places.Any(place => place?.IsDefined(attribute, inherit: true) == true);
+    }
 
     public bool IsField(MemberInfo used) => Field?.HasSameMetadataDefinitionAs(used) == true;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
 using System.Security.Cryptography;
@@ -56,7 +55,8 @@ internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond
         ? one.SequenceEqual(other)
         : FirstHash(one).Span.SequenceEqual(FirstHash(other).Span);
 
-    private static bool Covers(Slot member) => !member.IsCache && !IsExempt.GetOrAdd(member, HasAttribute);
+    private static bool Covers(Slot member) => !member.IsCache
+        && !IsExempt.GetOrAdd(member, static one => one.HasAttribute(typeof(MayDifferOnRetryAttribute)));
 
     // The order of a sorted collection follows from its items.
     private static bool HasChosenOrder(Shape shape) =>
@@ -158,15 +158,5 @@ internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond
             items.Sort((left, right) => left.AsSpan().SequenceCompareTo(right));
         fields.Number(items.Count);
         foreach (var item in items) fields.Bytes(item);
-    }
-
-    private static bool HasAttribute(Slot member)
-    {
-        ICustomAttributeProvider?[] places =
-        [
-            member.Field, member.Json?.AttributeProvider,
-            member.Field?.DeclaringType!.GetProperty(member.Name, Types.Own),
-        ];
-        return places.Any(place => place?.IsDefined(typeof(MayDifferOnRetryAttribute), true) == true);
     }
 }
