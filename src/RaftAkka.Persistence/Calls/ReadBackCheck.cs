@@ -10,8 +10,7 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>
 /// Reads an event, a snapshot or a reminder's message before it is stored. Akka's JSON writes many values
 /// that it cannot read, such as a collection expression in a member whose type is an interface. Only a read
-/// that has failed refuses a value, or one that changes it in an application with typed values. All members
-/// are thread-safe.
+/// that has failed refuses a value, or one that changes it. All members are thread-safe.
 /// </summary>
 /// <param name="system">The application's actor system.</param>
 /// <param name="isOn">Tells the journal's <see cref="Setting"/>.</param>
@@ -91,6 +90,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
     {
         if (copy is not null) JsonReadBack.RequireElements(json, bytes, copy);
         _leftovers.Value?.RequireSame(value, copy);
+        JsonChanges.RequireNone(json, value, copy);
     }
 
     // A derived serializer may write other bytes.

@@ -17,19 +17,21 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
 {
     private const string ToArray = "ToArray()";
     private const string Correct = "Correct that value";
+    private const string Default = "[DefaultValue]";
 
     private static readonly string[] Gift = ["gift"];
     private static readonly JsonElement Element = JsonSerializer.SerializeToElement(new { size = 3 });
 
     private static readonly object[] Readable =
     [
-        "text", 7, 7L, 1.5m, Guid.Empty, DayOfWeek.Monday, Gift,
+        "text", 7, 7L, 1.5m, Gift,
         new Placed(Gift), new Placed(new List<string>(Gift)), new Placed([]), new Placed(null),
         new Placed(ImmutableList.Create("gift")),
         new Box(new Placed(Gift)), new Box(new[] { new Placed(Gift), new Placed([]) }), new Box(1),
         new Box(default(JsonElement)), new Box(new Dictionary<string, object> { ["a"] = "b" }),
         new Box(new Dictionary<Placed, int>()), new Box(new Dictionary<string, Placed> { ["a"] = new(Gift) }),
         new Box(new Positive(1)), new Required("name"), new Computed(), Nested(40),
+        new SignedUp(), new Box(new SignedUp()), new Grown(0) { Declared = 0 }, Stop.Instance, Cached.Used(),
     ];
 
     private static readonly Dictionary<string, (object Value, string Subject, string Cure)> Unreadable = new()
@@ -52,6 +54,13 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
         ["two constructors of a member"] = (new Box(new Twofold("a")), "member Content of", "constructor"),
         ["an absent member"] = (new Required("a") { Name = null! }, "back a RaftAkka", "cannot be null"),
         ["a deep value"] = (Nested(70), "member Content.Content.", "MaxDepth"),
+        ["false against an initializer"] = (
+            new SignedUp { WantsNews = false }, "SignedUp.WantsNews", Default),
+        ["null against an initializer"] = (
+            new Box(new SignedUp { Language = null }), "Box.Content.Language", Default),
+        ["a single id"] = (Guid.Empty, "a Guid", "record"),
+        ["a single enum"] = (DayOfWeek.Monday, "a DayOfWeek", "record"),
+        ["a private setter"] = (Closed.With(3), "Closed.Count", "setter"),
         ["a JsonElement"] = (new Raw(Element), "the member Data of", "GetRawText()"),
         ["a JsonElement as an object"] = (
             new Box(new Dictionary<string, object> { ["a"] = Element }), "Content.a of", "GetRawText()"),
@@ -142,6 +151,38 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
         public int Declared { get; init; } = 1;
 
         public DayOfWeek Day { get; init; }
+    }
+
+    private sealed record SignedUp
+    {
+        public bool WantsNews { get; init; } = true;
+
+        public string? Language { get; init; } = "en";
+    }
+
+    private sealed class Closed
+    {
+        public int Count { get; private set; }
+
+        public static Closed With(int count) => new() { Count = count };
+    }
+
+    private sealed class Stop
+    {
+        public static readonly Stop Instance = new();
+    }
+
+    // The serializer leaves all of these out on purpose.
+    private sealed class Cached
+    {
+        private int _reads;
+
+        [Newtonsoft.Json.JsonIgnore]
+        public string? Text { get; private set; }
+
+        public static Cached Used() => new() { _reads = 1, Text = "a" };
+
+        public int Read() => ++_reads;
     }
 
     private sealed record Raw(JsonElement Data)

@@ -70,9 +70,17 @@ public sealed class UnnamedValueTests(UnnamedValueTests.Systems systems)
         Assert.Equal(stopped.Path, ((Reply)Stored(new Reply(stopped), systems.Typed)).To.Path);
     }
 
-    [Fact]
-    public void An_application_that_writes_no_typed_values_stores_them_as_before() => Assert.All(
-        Changed.Values, one => Assert.NotNull(Stored(one.Value, systems.ReadOnly)));
+    [Theory]
+    [InlineData("an object in a library's class"), InlineData("a zero where the default is 1")]
+    [InlineData("a list of a library's class"), InlineData("a library's enum")]
+    public void An_application_that_writes_no_typed_values_refuses_a_changed_value_too(string name)
+    {
+        var (value, named) = Changed[name];
+
+        var refusal = Assert.Throws<SerializationException>(() => Stored(value, systems.ReadOnly));
+
+        Assert.Contains(named, refusal.Message, StringComparison.Ordinal);
+    }
 
     private static object Stored(object value, ExtendedActorSystem system)
     {

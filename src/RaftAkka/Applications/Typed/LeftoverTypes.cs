@@ -35,6 +35,6 @@ internal sealed class LeftoverTypes(TypedValueBinding binding, TypedValueSeriali
         throw new SerializationException(
             $"A {type.Display()} has no stored name, so Akka's JSON serializes it, and {member} does not "
             + "surely come back from that. Add its assembly to the typed values, or store a record of your "
-            + "own. To accept the rules of Akka's JSON, bind the type to json.");
+            + "own. If only its public members matter, bind the type to json.");
     }
 }
