@@ -1,6 +1,6 @@
 namespace RaftAkka.Telemetry;
 
-/// <summary>A typed state machine, or a client that may have connected to one.</summary>
+/// <summary>A typed state machine.</summary>
 internal interface IKnowsCommandType
 {
     /// <summary>The name of the machine's type of commands; null if it is unknown.</summary>

@@ -104,7 +104,6 @@ internal enum LogId
     KindsDiffer = 704, // A state machine is of another kind than that of a peer, the cluster or the snapshot.
     SubtypesShareName = 705, // Two subtypes among the typed values have one stored name.
     LibraryFieldsWritten = 706, // A typed value was written with the private fields of another library.
-    CommandTypesDiffer = 707, // A client has sent a command that is not of the state machine's type.
     StoreFilling = 710, // The store has reached 80% of its limit, or of this server's memory for it.
     StateDiverged = 720, // A server's state differs from the states of the others.
     StateRepaired = 721, // An outvoted server restores the leader's snapshot.

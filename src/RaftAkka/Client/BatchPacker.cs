@@ -54,6 +54,13 @@ internal sealed class BatchPacker(OpenCalls calls)
                 continue;
             }
 
+            if (call.Class?.RefusalFor(to.CommandType) is { } refusal)
+            {
+                calls.Close(call);
+                call.Refuse(refusal, FailureKind.Permanent);
+                continue;
+            }
+
             if (!call.TryBeginSending())
             {
                 calls.Close(call);   // Canceled while it waited.

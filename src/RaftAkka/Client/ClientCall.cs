@@ -74,6 +74,9 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>The earlier commands that this one must not overtake; null if any order will do.</summary>
     internal CommandOrder? Order { get; init; }
 
+    /// <summary>Null if the command needs no check of its class.</summary>
+    internal CommandClass? Class { get; init; }
+
     /// <summary>Whether the call is open, but its <see cref="ISendPermit"/> allows no try now.</summary>
     internal bool AwaitsPermit => IsOpen && Queueing?.Permit?.Obstacle is not null;
 

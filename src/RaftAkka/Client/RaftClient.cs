@@ -24,7 +24,7 @@ namespace RaftAkka.Client;
 /// its result, with <see cref="QueryFailedException"/> or with <see cref="CallCanceledException"/>.
 /// </remarks>
 public sealed class RaftClient
-    : IRaftClient, IOrderingClient, IUrgentClient, IKnowsCommandType, IAsyncDisposable, IDisposable
+    : IRaftClient, IOrderingClient, IUrgentClient, IChecksCommandClass, IAsyncDisposable, IDisposable
 {
     // For a backup through an actor of the caller's, which may never answer.
     private static readonly TimeSpan BackupTimeoutMax = TimeSpan.FromDays(1);
@@ -354,7 +354,14 @@ public sealed class RaftClient
     /// <summary>Whether a call outside of any trace begins one; null if all do.</summary>
     internal Predicate<ClientCall>? BeginsTrace { get; init; }
 
-    string? IKnowsCommandType.CommandType => (_channel as OwnActorChannel)?.Submissions.CommandType;
+    Task<ReadOnlyMemory<byte>> IChecksCommandClass.ExecuteAsync(
+        ReadOnlyMemory<byte> command, CommandClass sent, TimeSpan? timeout, CommandOrder? order,
+        CancellationToken cancellationToken) => CallAsync(
+        new(ClientCallKind.Command, command, timeout ?? _timeout, _channel.CompletesInBatches)
+        {
+            Class = sent, Order = order,
+        },
+        cancellationToken);
 
     TimeSpan IOrderingClient.Timeout => _timeout;
 

@@ -104,7 +104,6 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     void IClientFrame.Enter(ClientState state)
     {
         _state = state;
-        if (state is Serving serving) _submissions.CommandType = serving.CommandType;
         Become(state.Receive);
         state.Begin();
     }

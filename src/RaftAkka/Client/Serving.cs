@@ -12,8 +12,6 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
 {
     private bool _wasWithoutLeader;
 
-    public string? CommandType => leader.CommandType;
-
     private IEnumerable<PendingRequest> Requests => Parts.Session.Pending is { } registration
         ? [registration, .. Parts.Batches.At(leader.Server)]
         : Parts.Batches.At(leader.Server);

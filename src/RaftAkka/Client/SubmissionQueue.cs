@@ -29,9 +29,6 @@ internal sealed class SubmissionQueue
     /// <summary>As in <see cref="Settings.RaftClientSettings.IsCalledOnPool"/>.</summary>
     public bool IsCalledOnPool { get; set; }
 
-    /// <summary>The latest leader's type of commands. The actor sets it before it sends any.</summary>
-    public string? CommandType { get; set; }
-
     /// <summary>Submits a request. Never blocks; safe to call from many threads.</summary>
     /// <param name="request">The request.</param>
     /// <param name="actor">

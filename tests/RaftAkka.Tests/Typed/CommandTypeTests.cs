@@ -1,12 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Event;
 using RaftAkka.Actors;
 using RaftAkka.Client;
-using RaftAkka.Telemetry;
 using RaftAkka.TestKit;
 using RaftAkka.Typed;
-using Envelope = RaftAkka.Typed.Envelope;
 
 namespace RaftAkka.Tests.Typed;
 
@@ -18,47 +15,36 @@ public sealed class CommandTypeTests : TimerlessTestKit
     private interface ISeatCommand;
 
     [Fact, Needs(Need.RealTime)]
-    public async Task A_client_actor_with_another_type_works_and_warns_with_both_names()
+    public async Task Even_a_first_command_of_another_type_is_refused_with_both_names()
     {
         await using var cluster = await StartAsync(() => new Counter<Reserve>());
         var actor = Sys.ActorOf(StateMachineClientActor.Props<Cancel, int>(cluster.Client));
 
-        Assert.Equal(1, await actor.Ask<int>(new Cancel(8), Patience.Limit));
+        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => new StateMachineClient<Cancel, int>(cluster.Client).ExecuteAsync(new(7)));
+        await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => actor.Ask<int>(new Cancel(8), Patience.Limit));
 
-        Assert.Matches(@"sent a \S+Cancel, but .* of type \S+Reserve", await LineAsync(cluster, "sent a"));
+        Assert.Matches(@"is a \S+Cancel, but .* of type \S+Reserve.*\[StoredName", refusal.Message);
+        Assert.Equal(1, await new StateMachineClient<Reserve, int>(cluster.Client).ExecuteAsync(new(9)));
     }
 
-    [Theory]
-    [InlineData(typeof(Reserve), true), InlineData(typeof(Cancel), false), InlineData(typeof(Renamed), false)]
-    [InlineData(typeof(SeatCommand), false), InlineData(typeof(ISeatCommand), false), InlineData(null, false)]
-    public async Task Only_an_unrelated_type_of_the_machine_causes_a_warning_and_only_one(
-        Type? ofMachine, bool warns)
+    [Fact, Needs(Need.RealTime)]
+    public async Task A_renamed_class_with_its_stored_name_is_applied()
     {
-        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
-        var raft = new Connected(
-            ofMachine is null ? null : CommandTypeCheck.NameOf(ofMachine),
-            new TypeWarnings().LogTo(Sys.Log, "client"));
-        var client = new StateMachineClient<Cancel, int>(raft);
+        await using var cluster = await StartAsync(() => new Counter<Renamed>());
 
-        await client.ExecuteAsync(new(7));
-        await client.ExecuteAsync(new(8));
-
-        TestActor.Tell("no more");
-        if (warns) Assert.Matches("sent a", $"{(await ExpectMsgAsync<Warning>()).Message}");
-        await ExpectMsgAsync("no more");
+        Assert.Equal(1, await new StateMachineClient<Cancel, int>(cluster.Client).ExecuteAsync(new(7)));
     }
 
-    [Fact]
-    public async Task A_subtype_causes_no_warning_even_if_its_base_was_renamed()
+    [Fact, Needs(Need.RealTime)]
+    public async Task A_subtype_is_applied_even_if_its_base_has_another_name()
     {
-        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
-        var raft = new Connected("TicketCommand", new TypeWarnings().LogTo(Sys.Log, "client"));
+        await using var cluster = await StartAsync(() => new Counter<SeatCommand>());
 
-        await new StateMachineClient<SeatCommand, int>(raft).ExecuteAsync(new Cancel(7));
-        await new StateMachineClient<ISeatCommand, int>(raft).ExecuteAsync(new Reserve(7));
+        var client = new StateMachineClient<ISeatCommand, int>(cluster.Client);
 
-        TestActor.Tell("no warning");
-        await ExpectMsgAsync("no warning");
+        Assert.Equal(1, await client.ExecuteAsync(new Reserve(7)));
     }
 
     [Theory, Needs(Need.RealTime)]
@@ -135,23 +121,10 @@ public sealed class CommandTypeTests : TimerlessTestKit
     private sealed record BookSuite(int Seat) : Book(Seat);
 
     [StoredName("CommandTypeTests.Cancel")]
-    private abstract record Renamed;
+    private sealed record Renamed(int Seat);
 
     private sealed class Counter<TCommand>() : StateMachine<int, TCommand, int>(0)
     {
         public override int Apply(TCommand command, CommandContext context) => ++State;
-    }
-
-    // It takes no query, because the check must cost no request.
-    private sealed record Connected(string? CommandType, TypeWarnings TypeWarnings)
-        : IRaftClient, IKnowsCommandType, IHasTypeWarnings
-    {
-        public Task<ReadOnlyMemory<byte>> ExecuteAsync(
-            ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
-            Task.FromResult<ReadOnlyMemory<byte>>(Envelope.Wrap("1"u8.ToArray()));
-
-        public Task<ReadOnlyMemory<byte>> QueryAsync(
-            ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout,
-            CancellationToken cancellationToken) => throw new NotSupportedException();
     }
 }

@@ -94,6 +94,8 @@ public sealed class TypeWarningTests : TimerlessTestKit
             && line.Contains("a value may have changed", StringComparison.Ordinal)),
     ];
 
+    // The earlier version of Enabled.
+    [StoredName("TypeWarningTests.Enabled")]
     private sealed record Active(bool IsActive, int Kept = 0);
 
     private sealed record Enabled(bool IsEnabled = true, int Kept = 0);

@@ -14,7 +14,7 @@ namespace RaftAkka.Actors;
 /// <param name="arrival">The time of its arrival.</param>
 /// <param name="order">The order of its sender's commands.</param>
 internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arrival, CommandOrder order)
-    : IRaftClient, IHasTypeWarnings, IKnowsCommandType
+    : IRaftClient, IHasTypeWarnings, IChecksCommandClass
 {
     // Only for a client of the application's own, whose default is unknown.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
@@ -33,8 +33,6 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
     public ActorCall? Next { get; set; }
 
     public TypeWarnings? TypeWarnings => CallTelemetry.TypeWarningsOf(raft);
-
-    public string? CommandType => (raft as IKnowsCommandType)?.CommandType;
 
     /// <summary>Passes the request to a typed client, unless its time is over.</summary>
     public void Start(TimeSpan now, Queueing queueing, Func<object, IRaftClient, Task<object?>> send)
@@ -78,6 +76,16 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
         return raft is IOrderingClient ordering
             ? ordering.ExecuteAsync(command, _timeLeft, order)
             : raft.ExecuteAsync(command, _timeLeft, cancellationToken);
+    }
+
+    Task<ReadOnlyMemory<byte>> IChecksCommandClass.ExecuteAsync(
+        ReadOnlyMemory<byte> command, CommandClass sent, TimeSpan? timeout, CommandOrder? _,
+        CancellationToken cancellationToken)
+    {
+        _wasSubmitted = true;
+        return raft is IChecksCommandClass checking
+            ? checking.ExecuteAsync(command, sent, _timeLeft, order, cancellationToken)
+            : ((IRaftClient)this).ExecuteAsync(command, timeout, cancellationToken);
     }
 
     Task<ReadOnlyMemory<byte>> IRaftClient.QueryAsync(

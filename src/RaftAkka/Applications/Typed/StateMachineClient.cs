@@ -60,9 +60,11 @@ public class StateMachineClient<TCommand, TResult>
         TCommand command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        var body = Encode(command, typeof(TCommand), nameof(command));
-        return ReplyAsync<TResult>(
-            _raft.ExecuteAsync(Envelope.Wrap(body), timeout, cancellationToken), command.GetType());
+        var body = Envelope.Wrap(Encode(command, typeof(TCommand), nameof(command)));
+        return ReplyAsync<TResult>(_raft is IChecksCommandClass checking && LacksName(command.GetType())
+            ? checking.ExecuteAsync(
+                body, CommandTypeCheck.ClassOf(command.GetType()), timeout, order: null, cancellationToken)
+            : _raft.ExecuteAsync(body, timeout, cancellationToken));
     }
 
     /// <summary>Queries the state machine.</summary>
@@ -98,19 +100,18 @@ public class StateMachineClient<TCommand, TResult>
         }
     }
 
-    // The servers refuse a name that they do not know, so the name of the base does not matter.
-    private bool IsSentByName(Type command) =>
-        _codec is JsonStateMachineCodec && command != typeof(TCommand)
-        && (command.IsSubclassOf(typeof(TCommand)) || IsOwnInterface);
+    // The servers refuse a name that they do not know, so the name of the base does not matter. The bytes of
+    // another codec may have names of their own.
+    private bool LacksName(Type command) => _codec is JsonStateMachineCodec
+        && (command == typeof(TCommand) || !(command.IsSubclassOf(typeof(TCommand)) || IsOwnInterface));
 
     // A collection is stored as its items, without a name.
     private static bool IsOwnInterface =>
         typeof(TCommand).IsInterface && !typeof(TCommand).IsAssignableTo(typeof(IEnumerable));
 
-    private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call, Type? command = null)
+    private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call)
     {
         var reply = await call.ConfigureAwait(false);
-        if (command is not null && !IsSentByName(command)) CommandTypeCheck.Run(command, _raft);
         if (reply.Span.StartsWith(Envelope.LostResult.Span))
             throw new UnexpectedReplyException(typeof(T), reply.Span[Envelope.HeaderBytes..]);
         if (!Envelope.TryUnwrap(reply.Span, out var body)) throw new UnexpectedReplyException();

@@ -12,7 +12,7 @@ public sealed class UndecodableCommandException : UnknownCommandException
         + "older one did, this version has changed the type: undo that, or keep the stored name with "
         + "[JsonPropertyName], [JsonDerivedType] or [JsonStringEnumMemberName]. No data is lost.";
 
-    internal const string WayForward = "To keep a change of the commands, such as a new base type, stop the "
+    private const string WayForward = "To keep a change of the commands, such as a new base type, stop the "
         + "clients, let the earlier version run until 'raftakka status' shows no lag, and run "
         + "'raftakka snapshot' for each server. Then upgrade the servers, run 'raftakka backups take' if you "
         + "have backups, and only then start the upgraded clients.";
