@@ -77,7 +77,8 @@ internal sealed class ImmutableState(Assembly[] own)
     {
         var (members, ignored) = (MembersOf(type).ToList(), StoredNames.Ignored(type));
         if (!type.IsValueType && members.Find(member => member.IsWritable).Name is { } writable)
-            return $"{path}.{writable} can be set. Use init in place of set, or make the field readonly";
+            return $"{path}.{writable} can be set. Use init in place of set, or make the field readonly. "
+                + "If it is a private cache, mark the field with [AllowNonDeterministic]";
 
         return members.Find(member => ignored.Contains(member.Name)).Name is { } lost
             ? $"{path}.{lost} has [JsonIgnore], so a snapshot would change it. Remove the attribute, "
@@ -91,8 +92,10 @@ internal sealed class ImmutableState(Assembly[] own)
         from field in Immutability.FieldsOf(type)
         let name = MemberFinder.NameOf(field)
         let property = Array.Find(type.GetProperties(), one => Construction.AreAlike(one.Name, name))
+        let assembly = field.DeclaringType!.Assembly
         let isVisible = field.IsPublic
-            || (own.Contains(field.DeclaringType!.Assembly) && !ReplayedCode.IsExempt(field))
+            || ((own.Contains(assembly) || ApplicationProjects.Include(assembly))
+                && !ReplayedCode.IsExempt(field))
         where isVisible || property is not null
         select isVisible
             ? (name, field.FieldType, !field.IsInitOnly)

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using RaftAkka.Typed.Shapes;
 
@@ -12,7 +13,7 @@ internal readonly record struct CodeUse(MethodBase User, MemberInfo Used, bool I
 /// the application's assemblies, enters no logger, and guesses no implementation of an interface.
 /// </summary>
 /// <param name="owner">The aggregate, the state machine or the view's handler.</param>
-/// <param name="application">Assemblies of the application, besides those of the owner and its bases.</param>
+/// <param name="application">Further assemblies, besides its projects and those of the owner.</param>
 internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application)
 {
     private const int ConstructorDepthMax = 4;
@@ -43,13 +44,13 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         .Where(use => VaryingValues.IsSource(use.Used) && !IsExempt(use.Used))
         .Select(use => $"{owner.Display()} is not deterministic: {Describe(use.User)} uses "
             + $"{VaryingValues.NameOf(use.Used)}, so each instance and each replay gets another result. "
-            + $"{cure} If the value only goes into a log or a metric, mark that method with "
+            + $"{cure} If the value only goes into a log or a metric, mark its method or member with "
             + "[AllowNonDeterministic].")
         .FirstOrDefault();
 
     /// <summary>What some methods use, themselves or through the application's other methods.</summary>
     public IEnumerable<CodeUse> UsesFrom(IEnumerable<MethodBase> roots) => IsExempt(owner) ? []
-        : Types.Walk(Checked(roots, caller: null), CalledBy).SelectMany(method => UsesOf(method, [], 0));
+        : Types.Walk(Checked(roots, caller: null), CalledBy).SelectMany(UsesOf);
 
     // The base classes of state machines and aggregates are in these two assemblies.
     private static IEnumerable<Type> ClassesOf(Type owner) => owner.WithBases().TakeWhile(one =>
@@ -61,6 +62,20 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
 
     private static bool IsLogger(Type type) =>
         type.GetInterfaces().Any(one => one.Name is "ILogger" or "ILoggingAdapter");
+
+    private static List<Instruction> InstructionsOf(MethodBase method)
+    {
+        try
+        {
+            var all = Instruction.AllOf(BodyOf(method));
+            all.ForEach(step => _ = step.Member);
+            return all;
+        }
+        catch (SystemException e) when (e is not OutOfMemoryException)
+        {
+            return [];   // The program was compiled ahead of time, or the method needs a missing assembly.
+        }
+    }
 
     // The compiler names a lambda and a local function after the method around them, as in <Apply>b__0_0.
     private static string Describe(MethodBase method)
@@ -74,12 +89,13 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
     }
 
     private IEnumerable<MethodBase> CalledBy(MethodBase caller) =>
-        Checked(UsesOf(caller, [], 0).Select(use => use.Used).OfType<MethodInfo>(), caller);
+        Checked(UsesOf(caller).Select(use => use.Used).OfType<MethodInfo>(), caller);
 
     // A generic method is read as it is declared, because it may call itself with ever new type arguments.
     private IEnumerable<MethodBase> Checked(IEnumerable<MethodBase> methods, MethodBase? caller) =>
         from called in methods
-        where called.DeclaringType is { IsArray: false } && _own.Contains(called.Module.Assembly)
+        where called.DeclaringType is { IsArray: false }
+            && (_own.Contains(called.Module.Assembly) || ApplicationProjects.Include(called.Module.Assembly))
         let method = OverrideOf(called, caller)
         where !IsExempt(method) && !IsLogger(method.DeclaringType!)
         select (MethodBase)method.DeclaringType!.Definition().GetMemberWithSameMetadataDefinitionAs(method);
@@ -96,27 +112,33 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         bool Fills(MethodInfo other) => other.GetBaseDefinition().HasSameMetadataDefinitionAs(slot);
     }
 
-    // Constructors count as a part of their caller. In "new Row { Id = id }", the initializer of Id may call
-    // Guid.NewGuid without any effect, so this reads backwards, and skips statements that are overwritten.
-    private IEnumerable<CodeUse> UsesOf(MethodBase method, List<MemberInfo> setLater, int depth)
+    private IEnumerable<CodeUse> UsesOf(MethodBase method) => UsesOf(method, static _ => false, depth: 0);
+
+    // Constructors count as a part of their caller, which may overwrite what they store. A statement ends
+    // with its store, so this reads backwards, and skips those whose member is overwritten or exempt.
+    private IEnumerable<CodeUse> UsesOf(MethodBase method, Func<FieldInfo, bool> isSetByCaller, int depth)
     {
-        var isOverwritten = false;
-        foreach (var (used, isStore) in Enumerable.Reverse(MethodBodies.UsesOf(BodyOf(method))))
+        var (body, isSkipped) = (InstructionsOf(method), false);
+        foreach (var step in Enumerable.Reverse(body))
         {
-            if (isStore)
-                isOverwritten =
-                    method is ConstructorInfo && setLater.Exists(used.HasSameMetadataDefinitionAs);
-            if (isOverwritten) continue;
+            if (step.Code.OperandType is not (OperandType.InlineField or OperandType.InlineMethod)) continue;
+
+            var (used, later) = (step.Member!, new LaterStores(body, step));
+            var isStore = step.Code == OpCodes.Stfld || step.Code == OpCodes.Stsfld;
+            var isChained = method is ConstructorInfo && used is ConstructorInfo && step.Code == OpCodes.Call;
+            if (isChained) isSkipped = false;
+            else if (method is ConstructorInfo && (isStore || used.Name is ['s', 'e', 't', '_', ..]))
+                isSkipped = IsExempt(used) || (used is FieldInfo field && IsOverwritten(field));
+            if (isSkipped) continue;
 
             yield return new CodeUse(method, used, isStore);
-            if (isStore) setLater.Add(used);
-            if (used is MethodInfo { Name: ['s', 'e', 't', '_', ..] } setter)
-                setLater.AddRange(
-                    MethodBodies.UsesOf(setter).Where(use => use.IsStore).Select(use => use.Member));
             if (used is not ConstructorInfo made || depth == ConstructorDepthMax) continue;
 
+            Func<FieldInfo, bool> isSet = isChained ? IsOverwritten : later.Overwrite;
             foreach (var own in Checked([made], method))
-                foreach (var use in UsesOf(own, [.. setLater], depth + 1)) yield return use;
+                foreach (var use in UsesOf(own, isSet, depth + 1)) yield return use;
+
+            bool IsOverwritten(FieldInfo stored) => later.Overwrite(stored) || isSetByCaller(stored);
         }
     }
 }

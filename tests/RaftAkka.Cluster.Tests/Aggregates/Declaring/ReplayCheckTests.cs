@@ -26,6 +26,7 @@ public sealed class ReplayCheckTests
     [InlineData(typeof(StaticRandom), "StaticRandom.Dice")]
     [InlineData(typeof(NewRandom), @"new Random\(\)")]
     [InlineData(typeof(SecureRandom), "RandomNumberGenerator.GetInt32")]
+    [InlineData(typeof(SetInOtherBranch), "DateTimeOffset.Now")]
     [InlineData(typeof(NowInOverride), "DateTime.Today")]
     public void A_clock_or_a_random_number_stops_the_start(Type aggregate, string source) => Assert.Matches(
         $@"^{aggregate.Name} is not deterministic: .+ uses {source}.*\[AllowNonDeterministic\]",
@@ -34,9 +35,11 @@ public sealed class ReplayCheckTests
     [Theory]
     [InlineData(typeof(SeededRandom)), InlineData(typeof(Iterating)), InlineData(typeof(NewIdInHandler))]
     [InlineData(typeof(OverwrittenInitializer)), InlineData(typeof(Logging)), InlineData(typeof(Overriding))]
+    [InlineData(typeof(OverwrittenLater)), InlineData(typeof(OverwrittenByConstructor))]
     public void An_Apply_that_repeats_its_result_starts(Type aggregate) => Assert.Null(RefusalOf(aggregate));
 
     [Theory, InlineData(typeof(MarkedMethod)), InlineData(typeof(MarkedClass))]
+    [InlineData(typeof(MarkedInitializer))]
     public void The_attribute_lets_it_start(Type aggregate) => Assert.Null(RefusalOf(aggregate));
 
     [Fact]
@@ -52,6 +55,14 @@ public sealed class ReplayCheckTests
 
         Assert.Null(RefusalOf(typeof(Counting)));
         Assert.Matches(@"Counted\.Calls\._value can be set", RefusalOf(typeof(Counting), new(system)));
+    }
+
+    [Fact]
+    public void A_referenced_project_belongs_to_the_application_and_no_package_does()
+    {
+        Assert.True(ApplicationProjects.Include(System.Reflection.Assembly.Load("Shop")));
+        Assert.False(ApplicationProjects.Include(typeof(AtomicCounter).Assembly));
+        Assert.False(ApplicationProjects.Include(typeof(Aggregate).Assembly));
     }
 
     internal static string? RefusalOf(Type aggregate, InputValues? values = null)
@@ -161,6 +172,52 @@ public sealed class ReplayCheckTests
     {
         protected override int Apply(int state, object stored) =>
             new Line { At = (DateTimeOffset)stored }.At.Day;
+    }
+
+    internal class Row
+    {
+        public int Count { get; set; }
+
+        public DateTimeOffset At { get; set; } = DateTimeOffset.Now;
+
+        [AllowNonDeterministic]
+        public Guid TraceId { get; } = Guid.NewGuid();
+    }
+
+    internal sealed class DatedRow : Row
+    {
+        public DatedRow(DateTimeOffset at) => At = at;
+    }
+
+    internal sealed class SetInOtherBranch() : Aggregate<int>(0)
+    {
+        protected override int Apply(int state, object stored)
+        {
+            if (stored is not Row row) row = new Row { Count = 1 };
+            else row.At = default;
+            return row.At.Day;
+        }
+    }
+
+    internal sealed class OverwrittenLater() : Aggregate<int>(0)
+    {
+        protected override int Apply(int state, object stored)
+        {
+            var row = stored as Row ?? new Row { Count = state switch { 0 => 1, 1 => 5, _ => 2 } };
+            if (state > 0) row.Count++;
+            row.At = default;
+            return row.Count;
+        }
+    }
+
+    internal sealed class OverwrittenByConstructor() : Aggregate<int>(0)
+    {
+        protected override int Apply(int state, object stored) => new DatedRow(default).At.Day;
+    }
+
+    internal sealed class MarkedInitializer() : Aggregate<int>(0)
+    {
+        protected override int Apply(int state, object stored) => new Row { At = default }.Count;
     }
 
     // Both a library and the application's own logger read the clock.

@@ -1,0 +1,71 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed;
+
+/// <summary>
+/// Follows a new object through one method, to learn which of its fields every path sets again. In
+/// <c>new Row { Id = id }</c>, the initializer of <c>Id</c> may call <c>Guid.NewGuid</c> without any effect.
+/// </summary>
+/// <param name="body">The method's instructions.</param>
+/// <param name="start">Creates the object. For a constructor's own object, it is any other one.</param>
+internal sealed class LaterStores(List<Instruction> body, Instruction start)
+{
+    private const int VariablesMax = 32;
+
+    private bool IsOwnObject => start.Code != OpCodes.Newobj;
+
+    private Dictionary<int, Instruction> Steps => field ??= body.ToDictionary(step => step.Offset);
+
+    public bool Overwrite(FieldInfo field)
+    {
+        var first = start.Next.Select(offset => new Place(offset, IsOwnObject ? 0UL : 1UL, Variables: 0));
+        return !Types.Walk(first, place => After(place, field))
+            .Any(place => Steps[place.Offset].Code == OpCodes.Ret);
+    }
+
+    private static bool Sets(Instruction step, FieldInfo field) => step.Code == OpCodes.Stfld
+        ? step.Member!.HasSameMetadataDefinitionAs(field)
+        : step.Called is MethodInfo { IsStatic: false } called && MethodBodies.Writes(called, field);
+
+    // The name of a behaviour lists its operands, as Popref_pop1 does.
+    private static int PopsOf(Instruction step) => step.Called is { } called
+        ? called.GetParameters().Length + (called.IsStatic || step.Code == OpCodes.Newobj ? 0 : 1)
+        : step.Code.StackBehaviourPop is StackBehaviour.Pop0 ? 0
+        : $"{step.Code.StackBehaviourPop}".Count('_') + 1;
+
+    private static bool Pushes(Instruction step) => step.Called is MethodInfo called
+        ? called.ReturnType != typeof(void)
+        : step.Code.StackBehaviourPush is not (StackBehaviour.Push0 or StackBehaviour.Varpush);
+
+    // The variables of an async method, and those that a lambda uses, are fields of the compiler's classes.
+    private static ulong VariableOf(Instruction step) => step switch
+    {
+        { Local: { } index } => 1UL << (index % VariablesMax),
+        { Member: FieldInfo { DeclaringType.Name: ['<', ..] } field } =>
+            1UL << (VariablesMax + (field.MetadataToken % VariablesMax)),
+        _ => 0,
+    };
+
+    private IEnumerable<Place> After(Place place, FieldInfo field)
+    {
+        var (step, stack, variables) = (Steps[place.Offset], place.Stack, place.Variables);
+        var (pops, top, variable) = (PopsOf(step), stack & 1, VariableOf(step));
+        if (pops > 0 && ((stack >> (pops - 1)) & 1) == 1 && Sets(step, field)) return [];
+
+        // An await that suspends the method continues like one that does not.
+        if (step.Called?.Name is "AwaitOnCompleted" or "AwaitUnsafeOnCompleted") return [];
+
+        stack >>= pops;
+        if (step.Code == OpCodes.Dup) stack = (stack << 2) | (top * 3);
+        else if (!Pushes(step)) variables = top == 1 ? variables | variable : variables & ~variable;
+        else if ((variables & variable) != 0 || (IsOwnObject && step.Code == OpCodes.Ldarg_0))
+            stack = (stack << 1) | 1;
+        else stack <<= 1;
+        return step.Next.Select(offset => new Place(offset, stack, variables));
+    }
+
+    // A set bit is a place that holds the object. The lowest bit of the stack is its top.
+    private readonly record struct Place(int Offset, ulong Stack, ulong Variables);
+}
