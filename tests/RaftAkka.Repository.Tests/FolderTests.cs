@@ -18,7 +18,7 @@ public sealed partial class FolderTests
     {
         ["RaftAkka.Protocol"] = "Rules Messages.Clients Messages.Peers Sessions Membership Entries Engines .",
         ["RaftAkka.Runtime"] = "Settings UserCode Hocon Dispatch Telemetry Platform Memory AkkaInternals",
-        ["RaftAkka.Values"] = "Json Shapes",
+        ["RaftAkka.Values"] = "Code Json Shapes",
         ["RaftAkka.Storage"] = "Operations Snapshots Backups Targets Log",
         ["RaftAkka"] = """
             . Sessions Actors Typed Client Tcp Server Server.Admission Server.Handlers Server.Archiving

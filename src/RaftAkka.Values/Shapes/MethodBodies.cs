@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Collections;
 using System.Collections.Frozen;
 using System.Reflection;
@@ -14,10 +13,6 @@ namespace RaftAkka.Typed.Shapes;
 internal static class MethodBodies
 {
     private const int CallDepthMax = 4;
-    private const byte TwoByteCode = 0xFE;
-
-    private static readonly FrozenDictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
-        .Select(one => (OpCode)one.GetValue(null)!).ToFrozenDictionary(code => code.Value);
 
     private static readonly FrozenSet<string> AmbientTypes =
     [
@@ -168,17 +163,12 @@ internal static class MethodBodies
         var steps = new List<Step>();
         try
         {
-            ReadOnlySpan<byte> rest = method?.GetMethodBody()?.GetILAsByteArray();
-            while (!rest.IsEmpty)
+            foreach (var one in Instruction.AllOf(method))
             {
-                var code =
-                    Codes[rest[0] == TwoByteCode ? BinaryPrimitives.ReadInt16BigEndian(rest) : rest[0]];
-                rest = rest[code.Size..];
-                if (code.OperandType is OperandType.InlineField or OperandType.InlineMethod)
-                    steps.Add((Resolve(method!, rest), code == OpCodes.Stfld || code == OpCodes.Stsfld));
-                else if (VariableOf(method!, code.Name!, rest) is { } variable)
-                    steps.Add((variable, code.Name is ['s', ..] or [_, _, _, _, _, 'a', ..]));
-                rest = rest[OperandBytes(code.OperandType, rest)..];
+                if (one.Code.OperandType is OperandType.InlineField or OperandType.InlineMethod)
+                    steps.Add((one.Member!, one.Code == OpCodes.Stfld || one.Code == OpCodes.Stsfld));
+                else if (VariableOf(one) is { } variable)
+                    steps.Add((variable, one.Code.Name is ['s', ..] or [_, _, _, _, _, 'a', ..]));
             }
         }
         catch (SystemException e) when (e is not OutOfMemoryException)
@@ -189,28 +179,6 @@ internal static class MethodBodies
         return steps;
     }
 
-    // Such as ldloc.0, stloc.s or ldarga.s.
-    private static object? VariableOf(MethodBase method, string code, ReadOnlySpan<byte> operand)
-    {
-        if (code is not [_, _, 'l', 'o', 'c', ..] and not [_, _, 'a', 'r', 'g', ..]) return null;
-
-        var index = char.IsDigit(code[^1]) ? code[^1] - '0' : operand[0];
-        object? parameter = method.GetParameters().ElementAtOrDefault(index - 1);
-        return code[2] == 'l' ? Tuple.Create(method, index) : parameter;
-    }
-
-    private static MemberInfo Resolve(MethodBase method, ReadOnlySpan<byte> token) =>
-        method.Module.ResolveMember(
-            BinaryPrimitives.ReadInt32LittleEndian(token), method.DeclaringType?.GetGenericArguments(),
-            method.IsGenericMethod ? method.GetGenericArguments() : null)!;
-
-    private static int OperandBytes(OperandType type, ReadOnlySpan<byte> operand) => type switch
-    {
-        OperandType.InlineNone => 0,
-        OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
-        OperandType.InlineVar => 2,
-        OperandType.InlineI8 or OperandType.InlineR => 8,
-        OperandType.InlineSwitch => 4 + (4 * BinaryPrimitives.ReadInt32LittleEndian(operand)),
-        _ => 4,
-    };
+    private static object? VariableOf(Instruction one) =>
+        one.Local is { } index ? Tuple.Create(one.Method, index) : one.Parameter;
 }

@@ -1,0 +1,132 @@
+using System.Collections.Frozen;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Loader;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed.Code;
+
+/// <summary>Whose code an assembly has, which decides how it counts for a <see cref="CodeHash"/>.</summary>
+internal enum Origin
+{
+    /// <summary>.NET, Akka.NET or RaftAkka. It does not count, so a host can patch it.</summary>
+    Platform,
+
+    /// <summary>It is signed with a key that the application does not use. It counts as a whole.</summary>
+    Library,
+
+    /// <summary>Each method counts by itself. That is also right for a library without a signature.</summary>
+    Application,
+}
+
+/// <summary>An application's assemblies, with all that they refer to, even if that has not run yet.</summary>
+internal sealed class ApplicationBuild
+{
+    // The keys that sign .NET, ASP.NET Core, EF Core and Microsoft.Extensions.
+    private static readonly FrozenSet<string> KeysOfDotNet =
+    [
+        "7cec85d7bea7798e", "b77a5c561934e089", "b03f5f7f11d50a3a", "cc7b13ffcd2ddd51", "31bf3856ad364e35",
+        "adb9793829ddae60",
+    ];
+
+    private static readonly FrozenSet<string?> OwnLibraries =
+    [
+        "RaftAkka", "RaftAkka.AspNetCore", "RaftAkka.Cluster", "RaftAkka.Coordination", "RaftAkka.Etcd",
+        "RaftAkka.Hosting", "RaftAkka.Journal", "RaftAkka.KeyValue", "RaftAkka.Persistence",
+        "RaftAkka.Persistence.Server", "RaftAkka.Protocol", "RaftAkka.Runtime", "RaftAkka.S3",
+        "RaftAkka.Storage", "RaftAkka.TestKit", "RaftAkka.Values", "RaftAkka.Views",
+    ];
+
+    private static readonly ConditionalWeakTable<Assembly, Facts> Known = [];
+
+    private readonly HashSet<string> _ownKeys;
+    private readonly List<Assembly> _all;
+
+    /// <param name="own">Assemblies that are surely the application's.</param>
+    /// <param name="others">Further ones that it uses.</param>
+    public ApplicationBuild(IReadOnlyList<Assembly> own, IEnumerable<Assembly> others)
+    {
+        _ownKeys = ["", .. own.Select(one => FactsOf(one).Key)];
+        _all = [.. WithReferences(own.Concat(others))];
+    }
+
+    /// <summary>All but the platform.</summary>
+    public IReadOnlyList<Assembly> Assemblies => _all;
+
+    /// <summary>The types of the application's assemblies, nested ones included.</summary>
+    public IEnumerable<Type> OwnTypes => Own.SelectMany(one => one.Types);
+
+    private IEnumerable<Facts> Own =>
+        _all.Where(one => OriginOf(one) == Origin.Application).Select(FactsOf);
+
+    public static bool IsOfPlatform(Type? type) =>
+        type is null || type.HasElementType || FactsOf(type.Assembly).IsPlatform;
+
+    /// <summary>
+    /// The module version ids of assemblies, and of all that they refer to. The compiler derives them from
+    /// the code, so they survive a copy, an image and a single file.
+    /// </summary>
+    public static IEnumerable<string> VersionsOf(IEnumerable<Assembly> roots) => WithReferences(roots)
+        .Select(one => $"{one.ManifestModule.ModuleVersionId}").Order(StringComparer.Ordinal);
+
+    public Origin OriginOf(Assembly assembly) => FactsOf(assembly) switch
+    {
+        { IsPlatform: true } => Origin.Platform,
+        { Key: var key } => _ownKeys.Contains(key) ? Origin.Application : Origin.Library,
+    };
+
+    public bool IsOwn(Type? type) =>
+        type is { HasElementType: false } && OriginOf(type.Assembly) == Origin.Application;
+
+    /// <summary>The application's types that derive from a type, or implement it.</summary>
+    public IEnumerable<Type> SubtypesOf(Type type) =>
+        type.IsSealed ? [] : Own.SelectMany(one => one.Subtypes[type.Definition()]);
+
+    private static Facts FactsOf(Assembly assembly) => Known.GetValue(assembly, one => new Facts(one));
+
+    private static string KeyOf(AssemblyName name) =>
+        Convert.ToHexStringLower(name.GetPublicKeyToken() ?? []);
+
+    private static bool IsOfPlatform(AssemblyName name) =>
+        OwnLibraries.Contains(name.Name) || KeysOfDotNet.Contains(KeyOf(name));
+
+    // An assembly that a process emits has another id each time.
+    private static IEnumerable<Assembly> WithReferences(IEnumerable<Assembly> roots) => Types.Walk(
+        roots.Where(root => !root.IsDynamic && !FactsOf(root).IsPlatform), one => FactsOf(one).References);
+
+    private sealed class Facts(Assembly assembly)
+    {
+        public string Key { get; } = KeyOf(assembly.GetName());
+
+        public bool IsPlatform { get; } = IsOfPlatform(assembly.GetName())
+            || (assembly.GetName().Name!.StartsWith("Akka", StringComparison.Ordinal)
+                && assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == "Akka.NET Team");
+
+        public Assembly[] References => field ??=
+        [
+            .. assembly.GetReferencedAssemblies().Where(name => !IsOfPlatform(name)).Select(TryLoad)
+                .OfType<Assembly>().Where(one => !FactsOf(one).IsPlatform),
+        ];
+
+        public Type[] Types => field ??= [.. DerivedTypes.TypesOf(assembly)];
+
+        public ILookup<Type, Type> Subtypes => field ??= Types
+            .SelectMany(type => type.WithBases().Skip(1).Concat(type.GetInterfaces())
+                .Select(parent => parent.Definition()).Distinct().Select(parent => (parent, type)))
+            .ToLookup(pair => pair.parent, pair => pair.type);
+
+        private Assembly? TryLoad(AssemblyName name)
+        {
+            try
+            {
+                return (AssemblyLoadContext.GetLoadContext(assembly) ?? AssemblyLoadContext.Default)
+                    .LoadFromAssemblyName(name);
+            }
+            catch (Exception e) when (
+                e is FileNotFoundException or FileLoadException or BadImageFormatException)
+            {
+                return null;   // A library may refer to an optional one, whose code then cannot run either.
+            }
+        }
+    }
+}

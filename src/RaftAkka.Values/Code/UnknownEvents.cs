@@ -1,0 +1,63 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed.Code;
+
+/// <summary>
+/// Finds code that uses an event without naming its class, as a view does that stores each event as JSON. The
+/// result then depends on classes that no instruction mentions.
+/// </summary>
+/// <remarks>
+/// Each value of the type <c>object</c> may be an event. Within the application, it is followed from each
+/// parameter, field and call that has that type.
+/// </remarks>
+internal static class UnknownEvents
+{
+    private const string Envelope = "Akka.Persistence.Query.EventEnvelope";
+
+    public static bool AreUsedIn(MethodBase method, ValueFlow flow, ApplicationBuild build)
+    {
+        return method.Name != nameof(Equals) && flow.Body.Exists(source => ResultOf(source) switch
+        {
+            { FullName: "System.Object" } =>
+                flow.UsesOf(source).Any(use => !KeepsTrack(use, build) && IsKept(use)),
+            { FullName: Envelope } => flow.UsesOf(source).Any(use => Formats(use) && IsKept(use)),
+            _ => false,
+        });
+
+        // The message of an exception becomes no state or row.
+        bool IsKept(ValueUse use) => !flow.LeadsToThrow(use.Instruction);
+    }
+
+    private static Type? ResultOf(Instruction one) => one switch
+    {
+        { Called: MethodInfo called } => called.ReturnType,
+        { Code.Name: ['l', 'd', ..], Parameter: { } parameter } => parameter.ParameterType,
+        { Code.Name: "ldfld", Member: FieldInfo field } => field.FieldType,
+        _ => null,
+    };
+
+    private static bool Formats(ValueUse use) => use.Instruction.Called is { } called
+        && (called.Name is "ToString" or "AppendFormatted"
+            || called.Name.StartsWith("Serialize", StringComparison.Ordinal));
+
+    private static bool KeepsTrack(ValueUse use, ApplicationBuild build) => use.Instruction switch
+    {
+        _ when use.IsTest => true,
+        { Code.Name: "ret" or "starg" or "starg.s" } => true,
+
+        // Any class may implement an interface of .NET, and the walk does not look for those.
+        { Code.Name: "isinst" or "castclass" or "unbox.any" or "unbox", Member: Type type } =>
+            type.IsSealed || type.IsGenericParameter || !ApplicationBuild.IsOfPlatform(type)
+                || type.IsAssignableTo(typeof(Exception)),
+        { Member: FieldInfo { DeclaringType: { } owner } } when use.Instruction.Code == OpCodes.Stfld =>
+            owner.IsClosure() && ((FieldInfo)use.Instruction.Member).AsDeclared().FieldType == typeof(object),
+
+        // An adapter passes its events on with these.
+        { Called.DeclaringType.Namespace: "Akka.Persistence.Journal" } => true,
+        { Called: { } called } => build.IsOwn(called.DeclaringType) && use.Parameter is { Position: var at }
+            && called.AsDeclared().GetParameters()[at].ParameterType == typeof(object),
+        _ => false,
+    };
+}
