@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
@@ -70,8 +71,12 @@ public sealed class RaftViews : IExtension
         var plugin = options.JournalPluginId;
         var connection = JournalConnection.Of(_system, plugin);
         var log = Logging.GetLogger(_system, typeof(RaftViews));
+        var section = _system.Settings.Config.GetConfig(plugin);
+        var payloads = Payloads.Of(_system, plugin, section);
+        var code = contexts.CodeOf(
+            typeof(THandler), options, new ReadingCode(payloads, section, Assembly.GetEntryAssembly()));
         var types = new EventTypeFilter(
-            [.. options.EventTypes], Payloads.Of(_system, plugin, _system.Settings.Config.GetConfig(plugin)),
+            [.. options.EventTypes], payloads,
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin), log)
         {
             Manifests = [.. options.EventManifests],
@@ -87,7 +92,7 @@ public sealed class RaftViews : IExtension
             AcceptsGaps = options.AcceptsGaps,
             Folder = Path.GetFullPath(folder),
             Disk = new ViewDisk(Path.GetFullPath(folder), () => connection.Server),
-            Layout = contexts.LayoutOf(options, culture),
+            Layout = contexts.LayoutOf(options, code, culture),
             Culture = culture,
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
@@ -104,6 +109,8 @@ public sealed class RaftViews : IExtension
 
         if (hasBatchHandler && contexts.BatchObstacle is { } obstacle)
             log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
+        if (code.WholeBuildReason is { } reason)
+            log.Info("Each new build of the application rebuilds the view {0}, because {1}.", name, reason);
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(

@@ -3,6 +3,8 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Typed.Code;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Models;
 using RaftAkka.Views.Reading;
@@ -49,9 +51,14 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
-    public FileLayout LayoutOf(ViewOptions options, ViewCulture culture) => _model!.LayoutWith(
+    public CodeHash CodeOf(Type handler, ViewOptions options, ReadingCode reading) =>
+        _model!.Code.HashWith(reading.NewRoots(), typeof(TContext), handler, options.EventTypes);
+
+    /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
+    public FileLayout LayoutOf(ViewOptions options, CodeHash code, ViewCulture culture) => _model!.LayoutWith(
     [
         new("the format of RaftAkka's files", [$"{FileFormat}"]),
+        new("the code that computes its rows", [code.Text]),
         new(nameof(options.Version), [$"{options.Version}"]),
         new(nameof(options.AcceptsGaps), [$"{options.AcceptsGaps}"]),
         new("IdPrefixes or Tag", [Convert.ToHexString(options.Selection.Encode())]),

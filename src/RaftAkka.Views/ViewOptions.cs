@@ -10,8 +10,8 @@ namespace RaftAkka.Views;
 public sealed record ViewOptions
 {
     /// <summary>
-    /// Raise it when the handler, or a method or an object that a value converter uses, would write other
-    /// rows. Default 1.
+    /// Raise it if a setting changes the rows of old events. A change of the code builds a new file by
+    /// itself. Default 1.
     /// </summary>
     public int Version { get; set; } = 1;
 

@@ -26,9 +26,8 @@ public abstract class Aggregate
     internal abstract Type StateType { get; }
 
     /// <summary>
-    /// A new build replays the events by itself, but a history of over 500 events serves from the earlier
-    /// build's snapshot until then. Raise this to ignore such snapshots at once. Also raise it if only a
-    /// setting changes what <c>Apply</c> or an upcaster makes of old events. Default 1.
+    /// Raise it if a setting changes what <c>Apply</c> or an upcaster makes of old events. A change of their
+    /// code replays the events by itself. Default 1.
     /// </summary>
     protected virtual int StateVersion => 1;
 

@@ -29,6 +29,8 @@ internal sealed class Payloads(
     public Func<UnreadableEvent, object?>? Mender { get; } =
         system.Settings.Setup.Get<EventMenderSetup>().GetOrElse(null!)?.Mend;
 
+    public ExtendedActorSystem System => system;
+
     public OldClassReader OldClasses { get; } = new(system);
 
     /// <summary>

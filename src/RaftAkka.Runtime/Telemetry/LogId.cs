@@ -145,7 +145,6 @@ internal enum LogId
     NamesCollide = 870, // An aggregate or a projection does not run, because Akka has an actor with its name.
     AggregateCallBeforeStart = 875, // A call waits for the start of the aggregates, as before app.Run.
     ValueNearLimit = 878, // A command, an answer or a decision has passed half of its size limit.
-    AggregateStateReplaced = 881, // An aggregate has served from a snapshot that its replay contradicts.
     PrefixShared = 890, // An actor or a projection uses an id under the prefix of an aggregate.
 
     TlsReloaded = 900, // New connections use new TLS files.

@@ -39,13 +39,14 @@ internal sealed class ModelFacts
     private readonly Queue<(object Part, string Name)> _unasked = new();
     private readonly HashSet<Type> _mapped = [];
     private readonly Dictionary<Type, MethodInfo[]> _questions = [];
-    private readonly TypeShapes _types = new();
+    private readonly TypeShapes _types;
     private readonly ValueText _text;
 
-    private ModelFacts() => _text = new ValueText(_types, DescribePart);
+    private ModelFacts(TypeShapes types) => (_types, _text) = (types, new ValueText(types, DescribePart));
 
     /// <summary>The facts are the same in each process, and under each culture.</summary>
-    public static List<ModelFact> Of(IReadOnlyModel model) => new ModelFacts().AskAll(model);
+    public static List<ModelFact> Of(IReadOnlyModel model, TypeShapes types) =>
+        new ModelFacts(types).AskAll(model);
 
     // Keys, foreign keys and other parts without a name are described wherever they are mentioned.
     private static string? NameOf(object part) => part switch

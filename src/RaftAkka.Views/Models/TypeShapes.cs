@@ -14,6 +14,9 @@ internal sealed class TypeShapes
     private readonly HashSet<Type> _known = [];
     private readonly Queue<Type> _mentioned = new();
 
+    /// <summary>All types and members that were mentioned.</summary>
+    public ViewCode Code { get; } = new();
+
     public static bool IsOfFramework(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
     public static bool IsAutomatic(PropertyInfo property) =>
@@ -35,6 +38,7 @@ internal sealed class TypeShapes
     {
         if (!_known.Add(type)) return NameOf(type);
 
+        Code.Add(type);
         if (type.GetElementType() is { } element) Mention(element);
         foreach (var argument in type.GenericTypeArguments) Mention(argument);
         if (!type.HasElementType && !IsOfFramework(type) && !type.IsAssignableTo(typeof(DbContext))
@@ -45,6 +49,7 @@ internal sealed class TypeShapes
 
     public string Mention(MemberInfo member)
     {
+        Code.Add(member);
         var owner = member.DeclaringType is { } type ? NameOf(type) : "";
         var arguments = member is MethodInfo method ? method.GetGenericArguments() : [];
         return $"{owner}.{WithoutOrdinals(member.Name)}<{string.Join(',', arguments.Select(Mention))}>";

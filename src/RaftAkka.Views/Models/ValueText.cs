@@ -10,6 +10,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Storage.Json;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Views.Models;
 
@@ -40,6 +41,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         if (OfSimple(value) is { } simple) return simple;
         if (!_open.Add(value)) return "cycle";
 
+        types.Code.Add(value.GetType());
         try
         {
             return describePart(value) ?? OfComposite(value);
@@ -108,11 +110,20 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         JsonValueReaderWriter json => Of(json.GetType()),
 
         // .NET numbers the methods that it compiles from expressions, in the order of this process.
-        Delegate { Method.DeclaringType: null } => "compiled",
+        Delegate { Method.DeclaringType: null } => Opaque("compiled"),
         Delegate call => InCode(() => OfAll(call.Method, call.Target)),
         JsonSerializerContext context => OfAll(context.GetType(), context.Options),
         _ => OfObject(value),
     };
+
+    private string Opaque(string text)
+    {
+        // What EF Core's own comparers capture is not the application's.
+        types.Code.HasOpaqueObjects |= !_open.Any(one => one is ValueComparer
+            && one.GetType().Definition() is var type && type != typeof(ValueComparer<>)
+            && TypeShapes.IsOfFramework(type));
+        return text;
+    }
 
     private string OfAll(params object?[] values) => $"( {string.Join(' ', values.Select(Of))} )";
 
@@ -147,7 +158,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
 
     private string OfObject(object value)
     {
-        if (_objectDepth == ObjectDepthMax) return TypeShapes.NameOf(value.GetType());
+        if (_objectDepth == ObjectDepthMax) return Opaque(TypeShapes.NameOf(value.GetType()));
 
         _objectDepth++;
         try
@@ -164,14 +175,15 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
     {
         var texts = items.Cast<object?>().Where(CountsAsItem).Select(Of).ToList();
         if (HasNoOrder(items.GetType())) texts.Sort(StringComparer.Ordinal);
-        return $"[ {string.Join(' ', texts)} ]";
+        var text = $"[ {string.Join(' ', texts)} ]";
+        return items.Cast<object?>().All(CountsAsItem) ? text : Opaque(text);
     }
 
     private string OfMembers(object value)
     {
         const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
         var type = value.GetType();
-        if (_isInCode && !CapturedMembers.CountIn(type)) return TypeShapes.NameOf(type);
+        if (_isInCode && !CapturedMembers.CountIn(type)) return Opaque(TypeShapes.NameOf(type));
 
         var isPair = CapturedMembers.IsPair(type);
         var properties = type.GetProperties(Public).Where(property => isPair || IsStored(property));

@@ -10,6 +10,7 @@ namespace RaftAkka.Views.Models;
 /// <summary>What the model of EF Core means for the rows of a view.</summary>
 internal sealed class ViewModel
 {
+    private readonly TypeShapes _types = new();
     private readonly ModelSchema _schema;
     private readonly GivenValues _given;
     private readonly List<string> _facts;
@@ -34,6 +35,8 @@ internal sealed class ViewModel
 
     /// <summary>Names a part that makes events come one at a time; null if the model has none.</summary>
     public string? BatchObstacle { get; }
+
+    public ViewCode Code => _types.Code;
 
     /// <param name="settings">All else that decides the rows, apart from the events.</param>
     public FileLayout LayoutWith(IEnumerable<LayoutPart> settings)
@@ -74,10 +77,10 @@ internal sealed class ViewModel
 
     // OnModelCreating may let a converter or a filter capture a random salt or the time. Such words would
     // build the view at each start.
-    private static IEnumerable<string> StableFacts(IModel model, IModel again)
+    private IEnumerable<string> StableFacts(IModel model, IModel again)
     {
-        var others = ModelFacts.Of(again).ToLookup(fact => (fact.Subject, fact.Question));
-        foreach (var (subject, question, answer) in ModelFacts.Of(model))
+        var others = ModelFacts.Of(again, new TypeShapes()).ToLookup(fact => (fact.Subject, fact.Question));
+        foreach (var (subject, question, answer) in ModelFacts.Of(model, _types))
         {
             var isSame = others[(subject, question)].Any(other => other.Answer == answer);
             var second = isSame ? null : others[(subject, question)].FirstOrDefault();

@@ -7,9 +7,11 @@ internal sealed class RecordedLog() : LoggingAdapterBase(DefaultLogMessageFormat
 {
     public List<string> Lines { get; } = [];
 
+    public bool KeepsInfos { get; init; }
+
     public override bool IsDebugEnabled => false;
 
-    public override bool IsInfoEnabled => false;
+    public override bool IsInfoEnabled => KeepsInfos;
 
     public override bool IsWarningEnabled => true;
 

@@ -136,7 +136,7 @@ public sealed class ViewFileTests : IDisposable
     [Needs(Need.Sockets)]
     public async Task An_erase_reaches_a_view_that_was_down_and_a_purge_its_bytes(bool hasMethod)
     {
-        await using (var first = Copy().Start())
+        await using (var first = Start())
         {
             await first.BookAsync("secret-id", 1);
             await first.BookAsync("b", 2);
@@ -144,7 +144,7 @@ public sealed class ViewFileTests : IDisposable
         }
 
         await JournalTool.Patient("--data", _folder["journal"]).LinesAsync("erase", "secret-id");
-        await using var copy = hasMethod ? Copy().Start<SumBook, ErasingBookkeeper>() : Copy().Start();
+        await using var copy = Start();
         Assert.Equal("b=2", await copy.ShowAsync());
         Assert.Equal(hasMethod ? 0 : 1, copy.Handler.Seen.Count);
 
@@ -153,6 +153,8 @@ public sealed class ViewFileTests : IDisposable
         Assert.Equal(hasMethod ? 0 : 1, copy.Handler.Seen.Count);
         var stored = Directory.GetFiles(_folder["views"], "*.db*", SearchOption.AllDirectories);
         Assert.DoesNotContain(stored, file => Has(file, "secret-id"u8));
+
+        LedgerCopy Start() => hasMethod ? Copy().Start<SumBook, ErasingBookkeeper>() : Copy().Start();
     }
 
     [Fact]

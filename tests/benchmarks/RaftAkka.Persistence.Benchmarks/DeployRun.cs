@@ -7,12 +7,11 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Persistence.Benchmarks;
 
 /// <summary>
-/// The first minute after all instances have started, when no aggregate is in memory. A new build replays
-/// the events that the earlier build's snapshots cover.
+/// The first minute after all instances have started, when no aggregate is in memory. The new builds leave
+/// <c>Apply</c> alone, so they should replay nothing.
 /// </summary>
 internal sealed class DeployRun(CounterService service)
 {
-    // The first is the longest history that a load replays. The second is replayed in the background.
     private const int ShortHistory = 500, LongHistory = 1_000;
     private const int Steps = 6;
 

@@ -28,7 +28,7 @@ internal sealed record InstanceServices(
 
     public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
 
-    /// <summary>By default, only the assemblies of the typed values and of the upcaster count.</summary>
+    /// <summary>By default, neither the program nor an event adapter counts.</summary>
     public ApplicationCode Code { get => field ??= new(Events.Payloads, Config.Empty, entry: null); init; }
 
     /// <summary>The time of handlers and reminders, which the test kit can set.</summary>
@@ -51,10 +51,10 @@ internal sealed class EngineServices
         Warnings = new Warnings(instance.Log, Scheduler);
         Metrics = new AggregateMetrics(instance.SystemName, type.Name);
         FailingMessages = new FailingMessages(Journal);
-        Storing = new(type, instance.Code.BuildOf(type), Journal, instance.Events, Scheduler, Warnings);
+        var code = instance.Code.IdOf(type, instance.Log);
+        Storing = new(type, code, Journal, instance.Events, Scheduler, Warnings);
         Snapshots = new SnapshotWriter(Storing);
-        Loader = new StateLoader(
-            Storing, new BackgroundReplays(Storing, Snapshots, instance.Loads, instance.IsStopping));
+        Loader = new StateLoader(Storing);
     }
 
     public AggregateType Type { get; }

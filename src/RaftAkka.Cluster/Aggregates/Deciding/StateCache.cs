@@ -16,7 +16,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private volatile CommittedState? _current = cached;
 
-    // The next load may continue it, if the journal has only another build's snapshot.
+    // The next load may continue it, if the journal has only other code's snapshot.
     private CommittedState? _outdated;
     private LoadLimiter.Ticket? _load;
     private bool _hasCaller;
@@ -27,8 +27,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     /// <summary>The persistence id in UTF-8.</summary>
     public byte[] Name { get; } = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
 
-    /// <summary>Null before a load, and after a write or a replay has found it outdated.</summary>
-    public CommittedState? Current => _current is { IsReplaced: false } current ? current : null;
+    /// <summary>Null before a load, and after a write has found it outdated.</summary>
+    public CommittedState? Current => _current;
 
     /// <summary>The monotonic time at which the open load has begun; null without one.</summary>
     public TimeSpan? LoadsSince { get; private set; }

@@ -16,11 +16,8 @@ internal sealed record CommittedState(object Value, long Revision, long Highest,
 {
     public SnapshotMark Snapshot { get; init; }
 
-    /// <summary>Null unless the state rests on a snapshot that another build has computed.</summary>
-    public SnapshotCheck? Check { get; init; }
-
-    /// <summary>Whether a background replay has outdated it.</summary>
-    public bool IsReplaced => Check?.Result is Replaced;
+    /// <summary>Whether it rests on a snapshot without a hash, which this code cannot replay.</summary>
+    public bool IsUnconfirmed { get; init; }
 
     /// <summary>After an erase or a loss, the same numbers can stand for other events.</summary>
     public static bool IsSameHistory(Gaps gaps, long knownOffset) =>

@@ -17,7 +17,7 @@ internal sealed class UnusableHistoryException(string fact, string cure, Excepti
 
     /// <summary>
     /// Whether the class's constructor or disposal has failed, such as for a service that is down. That says
-    /// nothing about the events, so it is no reason to keep another build's snapshot.
+    /// nothing about the events, so it is no reason to keep an earlier release's snapshot.
     /// </summary>
     public bool IsOfConstructor { get; init; }
 }

@@ -28,8 +28,8 @@ internal sealed class InitialStateCheck(
     private volatile bool _hasVaried;
 
     /// <summary>
-    /// Whether a load has begun with another initial state than the one in the build's id, such as after a
-    /// setting was reloaded. The snapshots of this process then belong to no build.
+    /// Whether a load has begun with another initial state than the one in the code's id, such as after a
+    /// setting was reloaded. The snapshots of this process then have no hash.
     /// </summary>
     public bool HasVaried => _hasVaried;
 

@@ -24,10 +24,14 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     // A snapshot's bytes, their copy and the state together take several times its size.
     private const long SnapshotBytesPerWeight = 8 << 20;
 
+    // About a megabyte of events. After so many pages, a long load lets the waiting ones run.
+    private const int PagesPerTurn = 16;
+
     private readonly Lock _gate = new();
     private readonly LinkedList<Ticket>[] _queues = [[], [], [], []];
     private readonly LinkedList<Ticket> _running = [];
     private int _weightOfRunning;
+    private int _paused;
     private int _nextQueue;
     private int _nextLongQueue = 2;
 
@@ -73,7 +77,20 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private void Remove(Ticket load)
     {
         if (load.Node.List == _running) _weightOfRunning -= load.Weight;
+        if (load.IsPaused) _paused--;
+        load.IsPaused = false;
         load.Node.List?.Remove(load.Node);
+    }
+
+    // Each paused load keeps its state in memory, so there are no more of them than may run.
+    private bool TryPause(Ticket load)
+    {
+        if (_paused >= loadsMax || _queues[2].Count + _queues[3].Count == 0) return false;
+
+        Remove(load);
+        QueueOf(load).AddLast(load.Node);
+        _paused++;
+        return load.IsPaused = true;
     }
 
     private void StartWaitingLoads()
@@ -109,6 +126,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     public sealed class Ticket : IDisposable
     {
         private readonly LoadLimiter _limiter;
+        private int _pages;
 
         public Ticket(LoadLimiter limiter) => (_limiter, Node) = (limiter, new(this));
 
@@ -120,6 +138,9 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         public bool HasCaller { get; private set; }
 
         public TimeSpan LastProgress { get; set; }
+
+        /// <summary>Whether it has begun its replay, and now waits behind other loads.</summary>
+        public bool IsPaused { get; set; }
 
         /// <summary>Null unless the load has to wait.</summary>
         public TaskCompletionSource? Start { get; private set; }
@@ -164,23 +185,27 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
                 HasCaller = true;
                 if (Node.List is null || Node.List == _limiter._running) return;
 
-                _limiter.Remove(this);
+                Node.List.Remove(Node);
                 _limiter.QueueOf(this).AddLast(Node);
             }
         }
 
         /// <summary>
         /// Await it after each page of events. States that began while memory was plentiful can fill the heap
-        /// as they grow. So while it is short, only the oldest load continues.
+        /// as they grow. So while it is short, only the oldest load continues. Otherwise very long
+        /// histories take turns with the waiting loads.
         /// </summary>
         public Task ContinueAsync()
         {
             lock (_limiter._gate)
             {
                 LastProgress = _limiter.Now;
-                if (Weight == 0 || Node.List != _limiter._running || Node.Previous is null
-                    || !_limiter.IsShortOfMemory)
-                    return Task.CompletedTask;
+                if (Weight == 0 || Node.List != _limiter._running) return Task.CompletedTask;
+                if (!_limiter.IsShortOfMemory)
+                    return ++_pages % PagesPerTurn == 0 && _limiter.TryPause(this)
+                        ? AwaitStart()
+                        : Task.CompletedTask;
+                if (Node.Previous is null) return Task.CompletedTask;
 
                 _limiter.Remove(this);
                 _limiter.QueueOf(this).AddFirst(Node);

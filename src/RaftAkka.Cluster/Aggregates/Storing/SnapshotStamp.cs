@@ -4,16 +4,23 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Stands for the code that computes a state, as a hash of 31 bits. The default is none.</summary>
-internal readonly record struct BuildId(int Hash);
+/// <param name="Bits">The hash, with the sign bit set. It is never -1.</param>
+internal readonly record struct CodeId(int Bits)
+{
+    public static CodeId None => default;
 
-/// <summary>Says what has made a snapshot. It is a build's own if both parts equal the build's.</summary>
+    public static CodeId Of(string description) => new(~SnapshotLabel.Of(description).Hash);
+}
+
+/// <summary>Says what has made a snapshot. It serves at once if both parts equal the release's.</summary>
 /// <remarks>
-/// The third number of a snapshot has the serializer's id in the lower 32 bits, and the build above them.
-/// Release 0.7.0 and entities read only the lower bits, so they can use such a snapshot, and write no build.
+/// The third number of a snapshot has the serializer's id in the lower 32 bits, and the code above them.
+/// Release 0.8.0 has the positive id of its build there, so it takes a code for another build. Release 0.7.0
+/// and entities read only the lower bits, and write 0 above them, or -1 with a negative serializer's id.
 /// </remarks>
 /// <param name="Label">Stands for the state's members and <c>StateVersion</c>.</param>
-/// <param name="Build">None if no build has confirmed the state.</param>
-internal readonly record struct SnapshotStamp(SnapshotLabel Label, BuildId Build)
+/// <param name="Code">None if an earlier release has written it, or if no replay has confirmed it.</param>
+internal readonly record struct SnapshotStamp(SnapshotLabel Label, CodeId Code)
 {
     private const int Shift = 32;
 
@@ -25,11 +32,12 @@ internal readonly record struct SnapshotStamp(SnapshotLabel Label, BuildId Build
         if (fields.Number() != SnapshotCalls.Format) return default;
 
         var label = SnapshotLabel.Unpack(fields.Number()).Label;
-        return new SnapshotStamp(label, new BuildId((int)(fields.SignedNumber() >> Shift)));
+        var bits = (int)(fields.SignedNumber() >> Shift);
+        return new SnapshotStamp(label, bits < -1 ? new CodeId(bits) : CodeId.None);
     }
 
     /// <summary>Writes the three numbers that precede a snapshot's manifest.</summary>
     public Packer WriteTo(Packer head, int serializerId) => head
         .Number(SnapshotCalls.Format).Number(Label.PackWith(DateTimeKind.Utc))
-        .Number(((long)Build.Hash << Shift) | (uint)serializerId);
+        .Number(((long)Code.Bits << Shift) | (uint)serializerId);
 }

@@ -14,6 +14,9 @@ internal sealed class SnapshotWriter(StoringServices services)
 {
     private const int SavesMax = 8;
 
+    // After a deploy, many long replays end together. Each one without a snapshot would run again.
+    private const int CostlyIntervals = 5, CostlySavesMax = 64;
+
     // A busy aggregate passes the interval with each write.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
@@ -25,25 +28,16 @@ internal sealed class SnapshotWriter(StoringServices services)
     /// <returns>The state, with a new mark if a save has begun.</returns>
     public CommittedState SaveIfDue(string id, CommittedState state)
     {
-        // A snapshot of such a state would take the place of the one that its replay is compared with.
-        if (state.Check?.Result is Pending or Replaced) return state;
-
         var (mark, scheduler) = (state.Snapshot, services.Scheduler);
-        if (state.Highest - mark.SequenceNr < Interval || state.Highest < mark.ReplaceableFrom
-            || scheduler.Now < mark.NextSave || Volatile.Read(ref _saves) >= SavesMax)
+        var unsaved = state.Highest - mark.SequenceNr;
+        var savesMax = unsaved >= CostlyIntervals * Interval ? CostlySavesMax : SavesMax;
+        if (unsaved < Interval || state.Highest < mark.ReplaceableFrom
+            || scheduler.Now < mark.NextSave || Volatile.Read(ref _saves) >= savesMax)
             return state;
 
         Interlocked.Increment(ref _saves);
         scheduler.Post(() => _ = SaveAsync(id, state));
         return state with { Snapshot = new(state.Highest, mark.ReplaceableFrom, scheduler.Now + PauseMin) };
-    }
-
-    /// <summary>Saves the result of a background replay, which is too costly to drop.</summary>
-    public async Task SaveNowAsync(string id, CommittedState state)
-    {
-        await services.Scheduler.Switch();
-        Interlocked.Increment(ref _saves);
-        await SaveAsync(id, state).ConfigureAwait(false);
     }
 
     private async Task SaveAsync(string id, CommittedState state)
@@ -84,9 +78,9 @@ internal sealed class SnapshotWriter(StoringServices services)
     // Typed values come back exactly, whichever serializer the application has bound to the state.
     private byte[] Encode(CommittedState state)
     {
-        // A state that this build could not replay is not its own, so later loads try the replay again.
-        var isOwn = state.Check is null && !services.InitialState.HasVaried;
-        var stamp = isOwn ? services.Stamp : services.Stamp with { Build = default };
+        // A state that this code could not replay is not its own, so later loads try the replay again.
+        var isOwn = !state.IsUnconfirmed && !services.InitialState.HasVaried;
+        var stamp = isOwn ? services.Stamp : services.Stamp with { Code = CodeId.None };
         var typed = services.Codec.Payloads.TypedValues!;
         using var head = new Packer();
         stamp.WriteTo(head, typed.Identifier).Text(typed.Manifest(state.Value));

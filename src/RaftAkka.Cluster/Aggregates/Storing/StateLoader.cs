@@ -7,7 +7,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Computes states, and chooses where each begins: at a snapshot, or at the first event.</summary>
-internal sealed class StateLoader(StoringServices services, BackgroundReplays replays)
+internal sealed class StateLoader(StoringServices services)
 {
     private AggregateType Type => services.Type;
 
@@ -47,9 +47,9 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     }
 
     /// <summary>
-    /// Loads a state for queries away from the aggregate's home: from this build's own snapshot, or from the
-    /// first event of a short history. It starts no replay in the background, and warns of nothing. The
-    /// caller must notice an erase or a loss during the load.
+    /// Loads a state for queries away from the aggregate's home: from this code's own snapshot, or from the
+    /// first event of a short history. It warns of nothing. The caller must notice an erase or a loss during
+    /// the load.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
@@ -70,7 +70,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
 
             var first = after == (found.Header?.SequenceNr ?? 0) ? found.Events : null;
             return await history.TryReplayAsync(
-                    start, after, history.Highest, first, StoringServices.ShortHistoryBytesMax)
+                    start, after, history.Highest, first, StoringServices.CopyReplayBytesMax)
                 .ConfigureAwait(false) is { } value
                 ? history.StateOf(value, mark: default)
                 : null;
@@ -103,7 +103,7 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         if (found.Header is not { } header)
             return (new(await history.NewInitialStateAsync().ConfigureAwait(false), 0), page.DeletedTo);
 
-        // As in a load, another build's snapshot counts only if the events before it are deleted.
+        // As in a load, other code's snapshot counts only if the events before it are deleted.
         var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
         var isNeeded = page.DeletedTo > 0;
         if ((isNeeded || snapshot.Stamp == services.Stamp)
@@ -168,13 +168,10 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
         {
             var found = await history.FindSnapshotAsync().ConfigureAwait(false);
             var isWhole = found.Events?.Reached >= history.Highest
-                && (found.Header is null || Serves(SnapshotStamp.Of(found.LastBytes.Span)));
+                && (found.Header is null || SnapshotStamp.Of(found.LastBytes.Span) == services.Stamp);
             weight = LoadLimiter.WeightOfLongLoad((found.Header?.Chunks ?? 0) * JournalLimits.ChunkBytesMax);
             return isWhole || ticket.TryBecomeLong(weight) ? found : null;
         }
-
-        bool Serves(SnapshotStamp stamp) =>
-            stamp == services.Stamp || (stamp.Label == Type.Label && !services.IsShort(history.Highest));
     }
 
     private async Task<CommittedState> ComputeAsync(
@@ -187,8 +184,8 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
 
         var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
         var (label, isNeeded) = (snapshot.Stamp.Label, page.DeletedTo > 0);
-        if (label == Type.Label && !isNeeded && snapshot.Stamp.Build != services.Build)
-            return await ComputeAfterOtherBuildAsync(history, snapshot, page, earlier).ConfigureAwait(false);
+        if (label == Type.Label && !isNeeded && snapshot.Stamp.Code != services.Code)
+            return await ComputeAfterOtherCodeAsync(history, snapshot, page, earlier).ConfigureAwait(false);
 
         var isReplaceable = label == Type.Label || (label != SnapshotLabel.None && !isNeeded);
         var mark = new SnapshotMark(0, isReplaceable ? number : number + 1, NextSave: default);
@@ -206,61 +203,39 @@ internal sealed class StateLoader(StoringServices services, BackgroundReplays re
     }
 
     // The snapshot has this state's members and version, but other code has applied its events.
-    private async Task<CommittedState> ComputeAfterOtherBuildAsync(
+    private async Task<CommittedState> ComputeAfterOtherCodeAsync(
         History history, StoredSnapshot snapshot, Page page, CommittedState? earlier)
     {
-        // Two builds that share an id replace each other's snapshots, so each continues its own state.
+        // Two releases that share an id replace each other's snapshots, so each continues its own state.
         var number = snapshot.SequenceNr;
-        if (FindOwnState(history, earlier) is { } own)
+        if (earlier is { IsUnconfirmed: false } own && history.Continues(own))
             return history.StateOf(
                 await history.ReplayAsync(own.Value, own.Highest, history.Highest).ConfigureAwait(false),
                 own.Snapshot with { ReplaceableFrom = number });
 
-        // A snapshot beyond the last event is usually a rival's new one, which is no reason for a replay. If
-        // an actor has left it, nothing can replace it before the next write, so the replay runs here.
-        var isAhead = number > history.Highest;
-        if (isAhead) await history.RequireUnchangedAsync(number).ConfigureAwait(false);
+        // A snapshot beyond the last event is usually a rival's new one, so the load must begin again.
+        if (number > history.Highest) await history.RequireUnchangedAsync(number).ConfigureAwait(false);
 
         var mark = new SnapshotMark(0, ReplaceableFrom: number, NextSave: default);
-        UnusableHistoryException? failure = null;
-        if (isAhead || services.IsShort(history.Highest))
+        try
         {
-            try
-            {
-                var bytesMax = isAhead ? long.MaxValue : StoringServices.ShortHistoryBytesMax;
-                var (start, after) = await history.FindStartAsync().ConfigureAwait(false);
-                var replayed = await history.TryReplayAsync(start, after, history.Highest, null, bytesMax)
-                    .ConfigureAwait(false);
-                if (replayed is not null) return history.StateOf(replayed, mark);
-            }
-            catch (UnusableHistoryException e) when (!e.IsOfConstructor)
-            {
-                failure = e;
-            }
-
-            await services.Scheduler.Switch();
+            return await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false);
         }
+        catch (UnusableHistoryException e) when (!e.IsOfConstructor && snapshot.Stamp.Code == CodeId.None)
+        {
+            // Without a hash, nothing proves that the snapshot is wrong, and earlier releases have served it.
+            await services.Scheduler.Switch();
+            if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value) throw;
 
-        if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value)
-            return failure is null
-                ? await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false)
-                : throw failure;
-
-        value = await history.ReplayAsync(value, number, history.Highest, page).ConfigureAwait(false);
-        var check = failure is null
-            ? replays.Request(history, snapshot.Header)
-            : replays.Keep(history, snapshot.Header, failure);
-        return history.StateOf(value, mark with { SequenceNr = number }) with { Check = check };
-    }
-
-    private CommittedState? FindOwnState(History history, CommittedState? earlier)
-    {
-        CommittedState?[] known =
-        [
-            earlier?.Check is { } check ? (check.Result as Replaced)?.State : earlier,
-            replays.FindResult(history.Id),
-        ];
-        return Array.Find(known, state => state is not null && history.Continues(state));
+            value = await history.ReplayAsync(value, number, history.Highest, page).ConfigureAwait(false);
+            services.Warnings.Add(
+                LogId.AggregateSnapshotProblem,
+                $"The {Type.Describe(history.Id)} keeps snapshot {number} of an earlier release, because "
+                + $"this one cannot replay its events. {e.Fact} A change of Apply only covers later events, "
+                + "until a release reads and applies them all.",
+                e.InnerException);
+            return history.StateOf(value, mark with { SequenceNr = number }) with { IsUnconfirmed = true };
+        }
     }
 
     /// <returns>Null if the snapshot is unreadable, and the events can take its place.</returns>

@@ -9,21 +9,21 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>What the loads and the snapshots of one class of aggregates need at one instance.</summary>
 internal sealed record StoringServices(
-    AggregateType Type, BuildId Build, JournalClient Journal, EventCodec Codec, WorkScheduler Scheduler,
+    AggregateType Type, CodeId Code, JournalClient Journal, EventCodec Codec, WorkScheduler Scheduler,
     Warnings Warnings)
 {
-    /// <summary>A load also gives up a short history's replay when its events exceed this size.</summary>
-    public const int ShortHistoryBytesMax = 4 << 20;
+    /// <summary>The load of a copy also gives up when its events exceed this size.</summary>
+    public const int CopyReplayBytesMax = 4 << 20;
 
-    /// <summary>What this build's own snapshots have.</summary>
-    public SnapshotStamp Stamp => new(Type.Label, Build);
+    /// <summary>What this release's own snapshots have.</summary>
+    public SnapshotStamp Stamp => new(Type.Label, Code);
 
     public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!, Warnings);
 
     /// <summary>The most events of a short history. Only tests change it.</summary>
     public long ShortHistoryMax { get; set; } = 500;
 
-    /// <summary>Whether a caller may wait for the replay of a history with this last number.</summary>
+    /// <summary>Whether a replay up to this number is cheap enough for a copy, or for a query.</summary>
     public bool IsShort(long highest) => highest <= ShortHistoryMax;
 
     /// <summary>Whether an aggregate, and no actor, has written an id's event with a number.</summary>

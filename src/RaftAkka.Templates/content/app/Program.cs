@@ -52,11 +52,8 @@ builder.Services.AddAggregate<Customer>(Customer.Name, options =>
 });
 builder.Services.AddSingleton<IMailer, Mailer>();
 
-builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view =>
-{
-    view.IdPrefixes = [Order.IdPrefix];
-    view.Version = 1;   // Raise it when the handler writes other rows. New columns need no change here.
-});
+builder.Services.AddView<OrderList, OrderListHandler>(
+    "orders", viewDirectory, view => view.IdPrefixes = [Order.IdPrefix]);
 builder.Services.AddHealthChecks();
 builder.WebHost.ConfigureKestrel(server => server.Limits.MaxRequestBodySize = 64 * 1024);
 

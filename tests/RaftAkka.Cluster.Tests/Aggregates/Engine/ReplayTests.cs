@@ -12,12 +12,11 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 public sealed class ReplayTests : CartTest
 {
     [Fact]
-    public void After_a_change_of_the_version_even_a_long_history_is_replayed_before_it_serves()
+    public void After_a_change_of_the_version_the_history_is_replayed_before_it_serves()
     {
         AddEach("a", "b", "c", "d");
 
         Start<LoudCartOfVersion2>();
-        Services.Storing.ShortHistoryMax = 1;
 
         Assert.Equal(["A", "B", "C", "D"], ItemsOf());
         Assert.Single(Journal.KindsOfKeys(), 'S');

@@ -78,8 +78,8 @@ public sealed class TakeoverTests : CopyTest
     }
 
     [Theory]
-    [InlineData(0, 500), InlineData(7, 500), InlineData(7, 4)]
-    public void A_kept_state_survives_other_code_without_the_option(int later, int shortMax)
+    [InlineData(0), InlineData(7)]
+    public void A_kept_state_survives_other_code_without_the_option(int later)
     {
         LeaveGift();
         var items = Enumerable.Range(0, later).Select(number => $"c{number}").ToArray();
@@ -89,9 +89,9 @@ public sealed class TakeoverTests : CopyTest
         Choose(SnapshotChoice.Fail);
         string[] loud = ["gift", "a", "B", .. items.Select(item => item.ToUpperInvariant())];
 
-        Assert.Equal(loud, After<LoudCart>(shortMax));
-        Assert.Equal(["gift", "a", "b", .. items], After<Cart>(shortMax));
-        Assert.Equal(loud, After<LoudCartOfVersion2>(shortMax));
+        Assert.Equal(loud, After<LoudCart>());
+        Assert.Equal(["gift", "a", "b", .. items], After<Cart>());
+        Assert.Equal(loud, After<LoudCartOfVersion2>());
         Assert.Equal(["gift", "a", "b", .. items], FromCopy());
     }
 
@@ -356,10 +356,9 @@ public sealed class TakeoverTests : CopyTest
     }
 
     /// <summary>The items after a deploy, once its replay in the background has ended.</summary>
-    private ImmutableList<string> After<TCart>(int shortMax = 500)
+    private ImmutableList<string> After<TCart>()
     {
         Start<TCart>();
-        Services.Storing.ShortHistoryMax = shortMax;
         ItemsOf();
         return ItemsOf();
     }

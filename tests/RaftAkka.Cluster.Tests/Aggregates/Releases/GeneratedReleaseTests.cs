@@ -11,21 +11,21 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Releases;
 
 /// <summary>
 /// Random series of releases and rollbacks in virtual time. The earlier release may keep running beside the
-/// new one, at the same ids. Each must compute what its own code makes of all events: a short history at
-/// once, and a long one after its background replay.
+/// new one, at the same ids. Each must compute what its own code makes of all events, from its first
+/// answer on.
 /// </summary>
 public sealed class GeneratedReleaseTests : IDisposable
 {
     private const int Deploys = 12;
-    private const int ShortHistoryMax = 10;
+    private const int LongHistory = 500;
 
     private static readonly string[] Ids = ["ann", "bob", "cy"];
 
     private readonly Dictionary<Schema, VirtualInstance> _instances =
         Schema.All.ToDictionary(schema => schema, schema => new VirtualInstance(schema.Has, schema.Upcaster));
 
-    private int _shortAnswers;
-    private int _correctedStates;
+    private int _answers;
+    private int _answersOfLongHistories;
 
     [Fact]
     public void After_each_deploy_every_state_is_what_its_release_computes_from_the_first_event()
@@ -40,7 +40,7 @@ public sealed class GeneratedReleaseTests : IDisposable
             series.Run();
         }
 
-        Assert.True(_shortAnswers > 10 * seeds && _correctedStates > seeds);
+        Assert.True(_answers > 10 * seeds && _answersOfLongHistories > seeds);
     }
 
     public void Dispose()
@@ -70,7 +70,7 @@ public sealed class GeneratedReleaseTests : IDisposable
                 Deploy();
                 for (var steps = _random.Next(12); steps > 0; steps--) Step();
 
-                // A rollback may also come before the replays have run.
+                // A rollback may also come before an id was loaded.
                 if (_random.Next(4) > 0) _running.ForEach(CheckAll);
             }
 
@@ -89,7 +89,7 @@ public sealed class GeneratedReleaseTests : IDisposable
             _released.Add(_random.Next(3) == 0 ? Pick(_released) : _released[^1].Next(_random));
             _running.Add(Start(_released[^1]));
 
-            // A shortage holds the replays back, so that writes, erases and deploys meet waiting ones.
+            // A shortage lets only one load run.
             _isShortOfMemory = _random.Next(2) == 0;
         }
 
@@ -101,7 +101,6 @@ public sealed class GeneratedReleaseTests : IDisposable
             var services = test._instances[release.Schema].ServicesOf(
                 type, _journal, new SimulatedClock(_loop), _random,
                 isStopping: () => !_running.Contains(started!), () => _isShortOfMemory);
-            services.Storing.ShortHistoryMax = ShortHistoryMax;
             var (shard, calls) = (new AggregateShard(services), new CallTable(services.Scheduler));
             var caller = new AggregateCaller(
                 services, calls, new DirectRouter(sent => shard.Receive(sent, calls.OnReply)));
@@ -124,41 +123,29 @@ public sealed class GeneratedReleaseTests : IDisposable
                     Pass(seconds: _random.Next(1, 12));
                     break;
                 case 5 or 6:
-                    CheckIfShort(copy, id, Query(copy, id));
+                    Check(copy, id, Query(copy, id));
                     break;
                 default:
+                    var count = _random.Next(40) == 0 ? LongHistory : _random.Next(1, 5);
                     var book = new Book(
-                        [.. new int[_random.Next(1, 5)].Select(_ => copy.Release.Schema.NewEvent(_random))]);
+                        [.. new int[count].Select(_ => copy.Release.Schema.NewEvent(_random))]);
                     var answer = Call(copy, InputKind.Command, id, book);
                     _events[id].AddRange(book.Events);
-                    CheckIfShort(copy, id, answer);
+                    Check(copy, id, answer);
                     break;
             }
         }
 
         private void CheckAll(Running copy)
         {
-            // Waiting replays end first. A long history that has not been loaded yet then needs a call.
-            _isShortOfMemory = false;
-            Pass(seconds: 11);
-            foreach (var id in Ids) CheckIfShort(copy, id, Query(copy, id));
-            Pass(seconds: 1);
             foreach (var id in Ids) Check(copy, id, Query(copy, id));
-            if (copy.Services.Warnings.FindRecent(LogId.AggregateStateReplaced) is not null)
-                test._correctedStates++;
             Assert.Null(copy.Services.Warnings.FindRecent(LogId.AggregateSnapshotProblem));
-        }
-
-        private void CheckIfShort(Running copy, string id, long balance)
-        {
-            if (_events[id].Count > ShortHistoryMax) return;
-
-            test._shortAnswers++;
-            Check(copy, id, balance);
         }
 
         private void Check(Running copy, string id, long balance)
         {
+            test._answers++;
+            if (_events[id].Count > LongHistory) test._answersOfLongHistories++;
             var expected = copy.Release.BalanceAfter(_events[id]);
             if (balance != expected)
                 Assert.Fail(

@@ -1,6 +1,6 @@
 using System.Text;
-using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Compatibility;
@@ -16,7 +16,9 @@ internal sealed record LastSnapshot(long SequenceNr, int Label, int Build)
         var found = await journal.QueryAsync(query, default);
         if (found.Header is not { } header) return null;
 
-        var stamp = SnapshotStamp.Of(found.LastBytes.Span);
-        return new LastSnapshot(header.SequenceNr, stamp.Label.Hash, stamp.Build.Hash);
+        // The hashes are the upper halves of the two numbers after the format.
+        var fields = new Unpacker(found.LastBytes.Span);
+        _ = fields.Number();
+        return new(header.SequenceNr, (int)(fields.Number() >> 32), (int)(fields.SignedNumber() >> 32));
     }
 }
