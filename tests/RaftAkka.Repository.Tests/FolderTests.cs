@@ -37,11 +37,12 @@ public sealed partial class FolderTests
         ["RaftAkka.Coordination"] = ". Store",
         ["RaftAkka.Etcd"] = ". Http Services Calls Import Auth Configuration",
         ["RaftAkka.Journal"] = """
-            Storage Wire Copying Erasing Views Projections Decisions Reminders Snapshots Events State Formats
-            Rocks
+            Storage Wire Copying Erasing Views Projections Decisions Reminders Snapshots Events Catalog State
+            Formats Rocks
             """,
         ["RaftAkka.Persistence"] = """
-            . Handling Connections Inspecting Entities Moving Queries Calls Headers Json Mending AkkaInternals
+            . Handling Connections Inspecting Entities Moving Queries Catalog Shapes Calls Headers Json
+            Mending AkkaInternals
             """,
         ["RaftAkka.Persistence.Server"] = ". Groups",
         ["RaftAkka.Views"] = ". Checking Models Following Reading Files",

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -9,7 +10,7 @@ namespace RaftAkka.Persistence.Copying;
 /// <summary>Applies the commands of an import.</summary>
 internal sealed class ImportCommands(
     IStateWriter state, Counters counters, ImportLock closed, IdTable ids, CommandIdTable commandIds,
-    EventCommands events, Polls polls, ProjectionTable projections)
+    EventCommands events, Polls polls, ProjectionTable projections, CatalogTable catalog)
 {
     public JournalReply Import(ImportEvents import)
     {
@@ -53,6 +54,7 @@ internal sealed class ImportCommands(
         if (counters.LastOffset != end.LastOffset) return new ImportConflict(end.LastOffset);
 
         closed.Release();
+        catalog.OnImported();
         return Done.Instance;
     }
 

@@ -8,7 +8,7 @@ internal sealed class Counters
 {
     // The format is the feature level plus 1, so that a release cannot open a state beyond its level.
     // No state has level 3, which has no commands.
-    private const int FormatMax = 7;
+    private const int FormatMax = 8;
 
     private (long, long, long, int, byte) _stored;
     private IReadOnlyList<Gap> _gaps = [];
@@ -35,6 +35,9 @@ internal sealed class Counters
 
     /// <summary>False until the first command of level 6, which brings the headers of events.</summary>
     public bool MayHaveHeaders => Level >= 6;
+
+    /// <summary>False until the first command of level 7, which brings the catalog.</summary>
+    public bool HasCatalog => Level >= 7;
 
     /// <summary>False until the first command changes one of them.</summary>
     public bool AreStored => _stored != default;

@@ -33,6 +33,7 @@ namespace RaftAkka.Persistence.State;
 /// W number name       nothing: the id's write has scheduled that reminder
 /// X number            how far the keys of an erased id are deleted        (Erasures)
 /// Y hash              the offset of the last erase of the id with that hash (EraseMarks)
+/// Z ...               the catalog of the application                      (CatalogTable)
 /// </code>
 /// A method overwrites the key that the same instance returned before.
 /// </remarks>

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -115,6 +116,7 @@ public sealed class JournalMachine :
 
             // An actor needs a snapshot before it can delete its events.
             StoreSnapshot => new(command.Length, MayUseSpare: true),
+            ChangeCatalog => new(command.Length, MayUseSpare: true),
             StageChunk chunk => new(Math.Max(command.Length, chunk.RemainingBytes), MayUseSpare: true),
 
             AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
@@ -35,6 +36,7 @@ internal static class JournalReads
                 AnswerCodec.Encode(CommandIdTable.Read(view, query.After, end.LastOffset, items)),
             ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, end)),
             ReadUseOfHeaders => [Counters.Read(view).MayHaveHeaders ? (byte)1 : (byte)0],
+            ReadCatalog query => CatalogFrames.Encode(CatalogTable.Read(query, view, end.LastOffset)),
             ReadMessages query => DecisionAnswers.Encode(
                 ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view)),
             ExportKeys query => DecisionAnswers.Encode(KeyCopies.Read(query, view, items)),

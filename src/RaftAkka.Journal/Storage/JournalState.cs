@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -33,6 +34,7 @@ internal sealed class JournalState
     private readonly ViewPairs _viewPairs;
     private readonly DecisionCommands _decisions;
     private readonly KeyCopies _keyCopies;
+    private readonly CatalogTable _catalog;
 
     public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls, ErasePolls erasePolls)
     {
@@ -62,8 +64,9 @@ internal sealed class JournalState
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
             notices, erasePolls, outcomes);
+        _catalog = new CatalogTable(state, Counters);
         _import = new ImportCommands(
-            state, Counters, _importLock, ids, commandIds, _events, polls, ProjectionTable);
+            state, Counters, _importLock, ids, commandIds, _events, polls, ProjectionTable, _catalog);
 
         ProjectionTable.Load();
         polls.OnOpened(Counters);
@@ -151,6 +154,8 @@ internal sealed class JournalState
         ImportViews import => _viewPairs.Import(import),
         ImportKeys import => _keyCopies.Import(import),
         EndImport end => _import.End(end),
+        AdoptCatalog => _catalog.Adopt(),
+        ChangeCatalog change => _catalog.Change(change),
         AdoptRules or AdoptHeaders => Done.Instance,
 
         // Its bytes are those of an empty chunk, which every release refuses.

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -38,6 +39,7 @@ internal static class AnswerCodec
             PollErases => DecodeEraseNews(bytes.Span),
             ReadView => DecodeViewPage(bytes),
             FindDeleted => DecodeSearch(bytes),
+            ReadCatalog => CatalogFrames.DecodePage(bytes),
             PingJournal => bytes.IsEmpty,
             ReadUseOfHeaders => bytes.Span is [1],
             _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),

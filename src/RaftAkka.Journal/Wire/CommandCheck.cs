@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
@@ -31,6 +32,7 @@ internal static class CommandCheck
         if (command is WriteEvents write) CheckEvents(write);
         if (command is WriteEvents { CommandId: { } commandId }) CommandIdText.Check(commandId.Span);
         if (command is StoreDecisions decided) DecisionFrames.Check(decided);
+        if (command is ChangeCatalog change) CatalogEntry.ReadAll(change.Entries);
         if (command is ImportKeys keys) KeyGroup.ReadAll(keys.Groups.Span);
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);
@@ -46,7 +48,8 @@ internal static class CommandCheck
     private static int DataBytesMax(JournalCommand command) => command switch
     {
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
-        WriteEvents or ImportProjections or StoreDecisions or ImportKeys => JournalLimits.WriteBytesMax,
+        WriteEvents or ImportProjections or StoreDecisions or ImportKeys or ChangeCatalog =>
+            JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
         ImportEvents or ImportViews or StoreOffset =>
             JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -85,6 +86,7 @@ internal static class ReplyCodec
             (ReplyCode.Conflict, WriteEvents or StoreSnapshotAhead) => new WriterConflict(Highest: frame.N1),
             (ReplyCode.Conflict, ChangeReminders or ClaimReminders or ViewCommand) => new ImportUnfinished(),
             (ReplyCode.Conflict, StoreDecisions) => new WriterConflict(Highest: frame.N1),
+            (ReplyCode.Conflict, ChangeCatalog) => new CatalogChanged(),
             (ReplyCode.Conflict, ImportKeys) => new NotImporting(),
             (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
             (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),
@@ -130,6 +132,7 @@ internal static class ReplyCodec
         ImportConflict conflict => new(ReplyCode.Conflict, conflict.After),
         NumbersUsedUp usedUp => new(ReplyCode.Conflict, Data: usedUp.Id),
         ImportUnfinished or NotImporting or TooManyProjections or UnknownOffset => new(ReplyCode.Conflict),
+        CatalogChanged => new(ReplyCode.Conflict),
         UploadGone or NotOwner or UnknownProjection or UnknownView => new(ReplyCode.Gone),
 
         HistoryLost lost => new(ReplyCode.Lost, lost.Survived, lost.LastOffset),

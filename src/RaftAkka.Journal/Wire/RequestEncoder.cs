@@ -16,6 +16,7 @@ internal static class RequestEncoder
     public static byte[] Encode(this JournalRequest request) =>
         (OfEvents(request) ?? OfSnapshots(request) ?? OfReminders(request) ?? OfProjections(request)
             ?? OfCopying(request) ?? ViewFrames.Encode(request) ?? DecisionFrames.Encode(request)
+            ?? CatalogFrames.Encode(request)
             ?? throw new ArgumentException($"{request.GetType().Name} has no bytes.", nameof(request)))
         .Encode();
 

@@ -77,6 +77,10 @@ internal enum FrameKind
 
     AdoptHeaders = 112,
     ReadUseOfHeaders = 113,
+
+    AdoptCatalog = 114,
+    ChangeCatalog = 115,
+    ReadCatalog = 116,
 }
 
 /// <summary>
@@ -91,12 +95,15 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     /// The highest feature level of a request. No request has level 3, which servers report for the layout
     /// of their files.
     /// </summary>
-    public const byte FeatureLevelMax = 6;
+    public const byte FeatureLevelMax = 7;
 
     /// <summary>The level of release 0.8.0, the oldest supported peer.</summary>
     public const byte FeatureLevelMin = 6;
 
     public const byte LevelOfHeaders = 6;
+
+    /// <summary>The level of all that release 0.9.0 adds.</summary>
+    public const byte LevelOfCatalog = 7;
 
     private const byte LevelOfCommandIds = 4;
     private const byte LevelOfDecisions = 5;
@@ -219,7 +226,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         <= FrameKind.ExportViews => 2,
         <= FrameKind.ExportCommandIds => LevelOfCommandIds,
         < FrameKind.AdoptHeaders => LevelOfDecisions,
-        _ => LevelOfHeaders,
+        < FrameKind.AdoptCatalog => LevelOfHeaders,
+        _ => LevelOfCatalog,
     };
 
     private static bool Fits(FrameKind kind, Source source) => kind switch

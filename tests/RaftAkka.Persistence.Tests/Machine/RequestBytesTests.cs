@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -139,6 +140,10 @@ public sealed class RequestBytesTests
             "4A07 6000 016E 0102030400 DD"),
         (new AdoptHeaders(), "4A07 7000 00 0000000000"),
         (new ReadUseOfHeaders(), "4A07 7100 00 0000000000"),
+        (new AdoptCatalog(), "4A08 7200 00 0000000000"),
+        (new ChangeCatalog(CatalogEntry.Encode([new("n", Data)])) { Revision = 2, KeepsExisting = true },
+            "4A08 7300 00 0301000000 016E 01DD 0000"),
+        (new ReadCatalog(After: N), "4A08 7400 016E 0000000000"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
@@ -175,6 +180,7 @@ public sealed class RequestBytesTests
         (new ViewInUse(), "150000", typeof(RemoveView)),
         (new CommandAlreadyStored(), "160000", typeof(WriteEvents)),
         (new MessageNotPending(), "170000", typeof(StoreDecisions)),
+        (new CatalogChanged(), "020000", typeof(ChangeCatalog)),
     ];
 
     [Fact]
