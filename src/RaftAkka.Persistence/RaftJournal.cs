@@ -28,7 +28,7 @@ public sealed class RaftJournal : AsyncWriteJournal
 
         // Akka names the actor after its section.
         _connection = JournalConnection.Of(system, Self.Path.Name).StartOrLog();
-        var payloads = Payloads.Of(system, Self.Path.Name, config, _connection.ReadsBack);
+        var payloads = _connection.NewPayloads(config);
         var encoder = new EventEncoder(payloads, new EventClock(system).GetUtcNow);
         _writer = new EventWriter(() => _connection.Client, encoder);
         _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped)

@@ -51,7 +51,7 @@ internal sealed class OwnInterests : IExtension
         if (_started.TryGetValue(projection, out var types))
             return new InterestAnswer.Running(types.InterestIn(stored), [.. types.ListedNames]);
 
-        return mayStartIt && EventTypeFilter.FindClass(stored, _payloads.Value) is not null
+        return mayStartIt && stored.FindClass(_payloads.Value) is not null
             ? new InterestAnswer.Starting()
             : new InterestAnswer.NotRunning();
     }

@@ -164,8 +164,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         var prefixes = JournalConnection.Of(_system, plugin).SharedPrefixes;
         var plan = new ProjectionPlan(
             name, options with { EventTypes = [.. options.EventTypes] }, handler, Of(plugin),
-            Payloads.Of(
-                _system, plugin, config.GetConfig(plugin), JournalConnection.Of(_system, plugin).ReadsBack),
+            JournalConnection.Of(_system, plugin).NewPayloads(config.GetConfig(plugin)),
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin),
             Logging.GetLogger(_system, typeof(RaftProjections)))
         {

@@ -23,9 +23,7 @@ public sealed class RaftReminders : IExtension
         RaftPersistence.Get(system).GetClient(Settings.Journal);
         var (log, runtime) = (Logging.GetLogger(system, typeof(RaftReminders)), NodeRuntime.Of(system));
         var connection = JournalConnection.Of(system, Settings.Journal);
-        var payloads = Payloads.Of(
-            system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal),
-            connection.ReadsBack);
+        var payloads = connection.NewPayloads(system.Settings.Config.GetConfig(Settings.Journal));
         var journal = connection.Client;
         Store = new ReminderStore(journal, payloads, Settings, log)
         {

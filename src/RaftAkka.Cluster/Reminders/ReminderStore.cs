@@ -136,9 +136,11 @@ internal sealed class ReminderStore(
             if (size <= JournalLimits.ReminderBytesMax)
             {
                 var type = payloads.CopyOf(message, payload)?.GetType();
-                return type == message.GetType()
-                    ? bytes.Raw(payload).ToArray()
-                    : throw new SerializationException($"It is read back as {type?.ToString() ?? "null"}.");
+                if (type != message.GetType())
+                    throw new SerializationException($"It is read back as {type?.ToString() ?? "null"}.");
+
+                payloads.Written?.OnWriting(StoredAs.Message, type, bytes.Raw(payload).Written);
+                return bytes.ToArray();
             }
         }
         catch (Exception e)

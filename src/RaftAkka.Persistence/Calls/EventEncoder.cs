@@ -37,6 +37,7 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
             EventContent.WriteStart(
                 content.Clear(), ticks, next.WriterGuid ?? "", next.Manifest ?? "", headers);
             var value = Untag(next.Payload, tags.Clear());
+            var valueAt = content.Length;
             var payload = payloads.Write(content, value);
             if (bytes + payload.Length > JournalLimits.WriteBytesMax)
                 throw TooLarge(next, bytes + payload.Length);
@@ -47,6 +48,8 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
             if (bytes > JournalLimits.WriteBytesMax) throw TooLarge(next, bytes);
 
             payloads.RequireReadable(value, payload);
+            if (value is not null)
+                payloads.Written?.OnWriting(StoredAs.Event, value.GetType(), content.Written[valueAt..]);
         }
     }
 

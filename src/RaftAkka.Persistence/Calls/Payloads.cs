@@ -31,6 +31,9 @@ internal sealed class Payloads(
 
     public ExtendedActorSystem System => system;
 
+    /// <summary>Null for a caller that stores no events or messages.</summary>
+    public IWrittenClasses? Written { get; private init; }
+
     public OldClassReader OldClasses { get; } = new(system);
 
     /// <summary>
@@ -41,13 +44,15 @@ internal sealed class Payloads(
     /// <param name="plugin">The path of the plugin's section.</param>
     /// <param name="inherited">That section, with Akka's defaults.</param>
     /// <param name="readsBack">Tells the journal's switch; null for a caller that only reads.</param>
+    /// <param name="written">Hears of the classes that the caller stores.</param>
     public static Payloads Of(
-        ExtendedActorSystem system, string plugin, Config inherited, Func<bool>? readsBack = null)
+        ExtendedActorSystem system, string plugin, Config inherited, Func<bool>? readsBack = null,
+        IWrittenClasses? written = null)
     {
         var serializer = inherited.GetString("serializer") is var name and not "json"
             ? name
             : system.Settings.Config.GetString($"{plugin}.serializer");
-        return new Payloads(system, serializer, readsBack);
+        return new Payloads(system, serializer, readsBack) { Written = written };
     }
 
     /// <summary>Null if the application has no typed values.</summary>

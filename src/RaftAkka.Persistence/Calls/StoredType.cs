@@ -3,6 +3,7 @@ using System.Text.Json;
 using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -41,7 +42,12 @@ internal readonly record struct StoredType(int Serializer, string Name)
     }
 
     /// <returns>Null if this process has no class with the name.</returns>
-    public Type? FindClass()
+    public Type? FindClass(Payloads payloads) =>
+        Serializer == TypedValueSerializer.Id && payloads.TypedValues is { } typed
+            ? typed.Names.Find(Name)
+            : FindClass() ?? FindRenamedClass(payloads.JsonBinder);
+
+    private Type? FindClass()
     {
         try
         {
@@ -54,7 +60,7 @@ internal readonly record struct StoredType(int Serializer, string Name)
     }
 
     /// <summary>The class as which Akka's JSON reads this one, if a binder knows its new name.</summary>
-    public Type? FindRenamedClass(ISerializationBinder? binder)
+    private Type? FindRenamedClass(ISerializationBinder? binder)
     {
         if (Serializer != Json || binder is null || !TypeName.TryParse(Name, out var parsed)) return null;
 

@@ -11,6 +11,7 @@ using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Memory;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
@@ -49,6 +50,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Null without a server in this process.</summary>
     public LocalReplica? Replica => Start().Replica;
 
+    /// <summary>Says whether this release may run on the journal.</summary>
+    public ReleaseGate Release { get; } = new();
+
     public SkippedSnapshots Skipped { get; } = new();
 
     public EraseWatch Erases =>
@@ -69,6 +73,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Whether the settings say where the journal is.</summary>
     public bool IsConfigured => _started is not null || GroupPlan.IsSet(Settings.GetConfig(plugin));
 
+    private WrittenClasses Written => LazyInitializer.EnsureInitialized(ref field, () => new WrittenClasses());
+
     private Config Settings => application.Settings.Config;
 
     /// <param name="system">The application's actor system.</param>
@@ -78,6 +84,11 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     /// <summary>The plan's switch for the read-back check. Nothing is stored before the start.</summary>
     public bool ReadsBack() => _started?.ReadsBack ?? true;
+
+    /// <summary>The serializers for a part that stores events or messages.</summary>
+    /// <param name="section">The plugin's section, with Akka's defaults.</param>
+    public Payloads NewPayloads(Config section) =>
+        Payloads.Of(application, plugin, section, ReadsBack, Written);
 
     /// <summary>
     /// Starts from a plugin's constructor. If that threw, actors would wait for a dead plugin instead of
@@ -210,6 +221,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
         var client =
             new JournalClient(host.Client, () => host.Failure) { Refusal = TemporaryJournal.RefusalOf };
+        Release.Admit();
         return new Started(host, client, plan.ReadsBack);
     }
 
@@ -232,10 +244,25 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var client = new JournalClient(gated, failure, permit: gate) { Refusal = _ => guard?.Refusal };
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
+        if (isTool) Release.Admit();
+        else _ = Task.Run(() => CheckReleaseAsync(new JournalClient(host.Client, failure)));
         return new Started(host, client, plan.ReadsBack)
         {
             Replica = host.Server is { } server ? new LocalReplica(server, feed) : null,
         };
+    }
+
+    private async Task CheckReleaseAsync(JournalClient journal)
+    {
+        using var stop = new CancellationTokenSource();
+        var payloads = Payloads.Of(application, plugin, Settings.GetConfig(plugin));
+        var check = new ReleaseCheck(
+            journal, Release, new StoredClasses(journal, payloads, Written), [],
+            Logging.GetLogger(application, typeof(ReleaseCheck)));
+        var running = check.RunAsync(TimeProvider.System, stop.Token);
+        await Task.WhenAny(running, application.WhenTerminated).ConfigureAwait(false);
+        await stop.CancelAsync().ConfigureAwait(false);
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private IEnumerable<HostedView> HostedViews() => ApplicationSystem.ServicesOf(application)

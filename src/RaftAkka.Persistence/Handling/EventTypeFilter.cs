@@ -51,12 +51,6 @@ internal sealed class EventTypeFilter(
             yield return "The event types are null, or have a null or an open generic. Expected classes.";
     }
 
-    /// <returns>Null if this process has no class with the stored name.</returns>
-    public static Type? FindClass(StoredType stored, Payloads payloads) =>
-        stored.Serializer == TypedValueSerializer.Id && payloads.TypedValues is { } typed
-            ? typed.Names.Find(stored.Name)
-            : stored.FindClass() ?? stored.FindRenamedClass(payloads.JsonBinder);
-
     /// <param name="stored">What <see cref="ClassOf"/> has returned.</param>
     public bool Lacks(StoredType stored) => stored.Name is not "" && FindClass(stored) is null;
 
@@ -131,7 +125,7 @@ internal sealed class EventTypeFilter(
     private bool IsTypedValue(StoredType stored) =>
         stored.Serializer == TypedValueSerializer.Id && payloads.TypedValues is not null;
 
-    private Type? FindClass(StoredType stored) => FindClass(stored, payloads);
+    private Type? FindClass(StoredType stored) => stored.FindClass(payloads);
 
     private bool IsNamed(Type type)
     {

@@ -148,7 +148,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var connection = JournalConnection.Of(system, plugin);
         var section = system.Settings.Config.GetConfig(plugin);
         var events = new EventCodec(
-            Payloads.Of(system, plugin, section, connection.ReadsBack),
+            connection.NewPayloads(section),
             Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin), new EventClock(system));
         return new InstanceServices(
             system.Name, connection.Client, new InputValues(system), events, scheduler,

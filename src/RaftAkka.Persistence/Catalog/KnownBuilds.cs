@@ -1,0 +1,36 @@
+using System.Reflection;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Typed.Code;
+
+namespace RaftAkka.Persistence.Catalog;
+
+/// <summary>The assemblies that have run on a journal, by their module version ids.</summary>
+internal sealed record BuildList(IReadOnlyList<Guid> Modules)
+{
+    public bool HasAll(IEnumerable<Assembly> assemblies) =>
+        assemblies.All(one => Modules.Contains(one.ManifestModule.ModuleVersionId));
+}
+
+/// <summary>Records this build in the catalog, so that a rollback to it is never refused.</summary>
+internal sealed class KnownBuilds(Payloads payloads)
+{
+    private const string Name = "builds";
+
+    // Each build in Development adds some. That is still hundreds of releases.
+    private const int ModulesMax = 4000;
+
+    private IReadOnlyList<Guid> Own => field ??= FindOwn();
+
+    public static BuildList In(CatalogContent catalog) => catalog.Find(Name)?.As<BuildList>() ?? new([]);
+
+    /// <returns>Null if the list has this build.</returns>
+    public CatalogEntry? EntryBeside(BuildList known) => Own.Except(known.Modules).Any()
+        ? CatalogValues.EntryOf(Name, new BuildList([.. Own.Union(known.Modules).Take(ModulesMax)]))
+        : null;
+
+    private List<Guid> FindOwn()
+    {
+        Assembly?[] roots = [Assembly.GetEntryAssembly(), .. payloads.TypedValues?.Names.Options.Assemblies ?? []];
+        return [.. ApplicationBuild.VersionsOf(roots.OfType<Assembly>()).Select(Guid.Parse)];
+    }
+}

@@ -1,0 +1,62 @@
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Shapes;
+
+namespace RaftAkka.Persistence.Catalog;
+
+/// <summary>
+/// Looks for a stored value that a changed class would read differently. Shapes alone would also refuse a
+/// release for events that are erased, or for a part that no event has.
+/// </summary>
+internal sealed class WitnessSearch(JournalClient journal)
+{
+    // A refused instance compares again and again, and a search may read the whole journal.
+    private readonly Dictionary<(StoredType, string Subject), string?> _results = [];
+
+    /// <param name="catalog">Says where the values of the class begin.</param>
+    /// <param name="stored">The class.</param>
+    /// <param name="risk">Its change.</param>
+    /// <param name="ran">Its shapes; that of the latest release comes last.</param>
+    /// <param name="token">Ends the search.</param>
+    /// <returns>A sentence that names the value, if one is needed; null if none is affected.</returns>
+    public async Task<string?> FindAsync(
+        CatalogContent catalog, StoredType stored, ShapeRisk risk, List<ClassShape> ran,
+        CancellationToken token)
+    {
+        if (!risk.NeedsWitness) return "";
+        if (_results.TryGetValue((stored, risk.Subject), out var known)) return known;
+
+        return _results[(stored, risk.Subject)] =
+            await FindEventAsync(catalog, stored, risk, ran, token).ConfigureAwait(false)
+            ?? await FindMessageAsync(catalog, stored, risk, ran[^1], token).ConfigureAwait(false);
+    }
+
+    private async Task<string?> FindEventAsync(
+        CatalogContent catalog, StoredType stored, ShapeRisk risk, List<ClassShape> ran,
+        CancellationToken token)
+    {
+        if (catalog.FindEvents(stored) is not { After: { } after } first) return null;
+
+        var through = ran.Exists(risk.MayAffect) ? catalog.LastOffset
+            : first.IsUnlisted ? catalog.UnlistedThrough
+            : 0;
+        await foreach (var next in journal.ReadEventValuesAsync(after, through, token).ConfigureAwait(false))
+            if (next.Type == stored && risk.Affects(next.Payload.Span))
+                return $"The first such event has the offset {next.Offset}.";
+
+        return null;
+    }
+
+    // Messages are pending only briefly, and the latest release sends them until the rollout ends.
+    private async Task<string?> FindMessageAsync(
+        CatalogContent catalog, StoredType stored, ShapeRisk risk, ClassShape latest, CancellationToken token)
+    {
+        if (!catalog.HasMessages(stored)) return null;
+        if (risk.MayAffect(latest)) return "The release before this one sends such messages.";
+
+        await foreach (var next in journal.ReadMessageValuesAsync(token).ConfigureAwait(false))
+            if (next.Type == stored && risk.Affects(next.Payload.Span))
+                return "Such a message or reminder is pending.";
+
+        return null;
+    }
+}
