@@ -41,7 +41,7 @@ internal sealed class ClassScan(JournalClient journal, TimeProvider time)
         {
             if (next.Offset > catalog.UnlistedThrough) break;
             if (ClassEntries.IsListable(next.Type) && listed.Add(next.Type))
-                found.Add(ClassEntries.OfEvent(next.Type, new FirstEvents(next.Offset - 1, IsUnlisted: true)));
+                found.Add(ClassEntries.OfEvent(next.Type, new(After: next.Offset - 1, IsUnlisted: true)));
             if (time.GetElapsedTime(saved) < SaveInterval) continue;
 
             await SaveAsync(found, new Progress(next.Offset, IsFinished: false), token).ConfigureAwait(false);

@@ -4,7 +4,7 @@ using System.Text;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>A change of a release that would hide stored data, or change its meaning.</summary>
-/// <param name="Subject">Identifies the change in every process, as <c>Invoice.TaxPercent=21</c> does.</param>
+/// <param name="Subject">Identifies the change in every process, such as <c>Invoice.Tax=21</c>.</param>
 /// <param name="Text">Names the type, the member, the facts and the way out.</param>
 internal sealed record Conflict(string Subject, string Text)
 {

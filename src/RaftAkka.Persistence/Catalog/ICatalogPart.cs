@@ -8,6 +8,6 @@ internal interface ICatalogPart
 }
 
 /// <summary>The result of <see cref="ICatalogPart.CompareAsync"/>.</summary>
-/// <param name="Conflicts">The reasons to refuse the release, also those that an operator has accepted.</param>
+/// <param name="Conflicts">The reasons to refuse the release, accepted or not.</param>
 /// <param name="Entries">What the catalog lacks of this release. It gets them if the release may run.</param>
 internal sealed record Comparison(IReadOnlyList<Conflict> Conflicts, IReadOnlyList<CatalogEntry> Entries);

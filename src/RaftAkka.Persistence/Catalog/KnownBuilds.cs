@@ -30,7 +30,8 @@ internal sealed class KnownBuilds(Payloads payloads)
 
     private List<Guid> FindOwn()
     {
-        Assembly?[] roots = [Assembly.GetEntryAssembly(), .. payloads.TypedValues?.Names.Options.Assemblies ?? []];
+        Assembly?[] roots =
+            [Assembly.GetEntryAssembly(), .. payloads.TypedValues?.Names.Options.Assemblies ?? []];
         return [.. ApplicationBuild.VersionsOf(roots.OfType<Assembly>()).Select(Guid.Parse)];
     }
 }

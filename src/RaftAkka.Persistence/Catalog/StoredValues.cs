@@ -30,8 +30,8 @@ internal static class StoredValues
         after = gaps.ThatTook(after, Source.All)?.Survived ?? after;
         while (after < through)
         {
-            var page = await journal.QueryAsync(new ReadPage(Source.All, default, after, long.MaxValue), token)
-                .ConfigureAwait(false);
+            var read = new ReadPage(Source.All, default, after, long.MaxValue);
+            var page = await journal.QueryAsync(read, token).ConfigureAwait(false);
             foreach (var (offset, record) in page.ReadItems())
                 yield return OfEvent(record) with { Offset = offset, Record = record };
             if (page.Reached >= page.Head) break;

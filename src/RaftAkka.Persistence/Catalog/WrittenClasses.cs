@@ -77,8 +77,7 @@ internal sealed class WrittenClasses : IWrittenClasses
                     .ConfigureAwait(false);
                 return;
             }
-            catch (RaftClientException e)
-                when (e is not NotPermittedException && e.Kind != FailureKind.Permanent)
+            catch (RaftClientException e) when (e.Kind != FailureKind.Permanent)
             {
                 await Task.Delay(TimeSpan.FromSeconds(2)).ConfigureAwait(false);
             }
