@@ -140,7 +140,7 @@ internal sealed class CompiledRelease : IDisposable
         return source;
     }
 
-    private static byte[] Compile(string name, string[] sources, params List<MetadataReference> libraries)
+    public static byte[] Compile(string name, string[] sources, params List<MetadataReference> libraries)
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release,
