@@ -32,6 +32,23 @@ public sealed class StatusVerbTests
                 (int)json["servers"]![1]!["snapshotPercent"]!));
     }
 
+    [Theory]
+    [InlineData(true, "", "feature level 7: adopted")]
+    [InlineData(false, "", "feature level 7: not adopted, until an instance of an application asks for it")]
+    [InlineData(false, "n2 holds it back", "feature level 7: not adopted, because n2 holds it back.")]
+    public void The_feature_level_is_shown_with_its_obstacle(bool isAdopted, string obstacle, string line)
+    {
+        var leader = Leader with { State = Leader.State! with { Level = new(7, isAdopted, obstacle) } };
+        var report = new ClusterReport("n1", 3, true, [Follower, leader]);
+        using var text = new StringWriter();
+
+        StatusTable.Write(report, text, colours: false);
+
+        Assert.Contains(line, text.ToString().Split(Environment.NewLine));
+        var json = StatusJson.Of(report)["featureLevel"]!;
+        Assert.Equal((isAdopted, obstacle), ((bool)json["adopted"]!, (string?)json["obstacle"] ?? ""));
+    }
+
     [Fact]
     public void The_last_verified_full_backup_is_shown()
     {
@@ -229,7 +246,7 @@ public sealed class StatusVerbTests
         Assert.Equal(
             "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,\"stateLost\":false,"
             + "\"suspended\":false,\"failuresTolerated\":null,\"foundingId\":null,\"lastRestorable\":null,"
-            + "\"lastFullBackup\":null,\"position\":null,"
+            + "\"lastFullBackup\":null,\"position\":null,\"featureLevel\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"

@@ -85,6 +85,9 @@ internal sealed record ClusterReport(
     /// <summary>The time of the last verified full backup according to the leader; null for none.</summary>
     public string? LastFullBackup => LeadersState?.LastFullBackup;
 
+    /// <summary>A journal's feature level according to the leader; null if it tells none.</summary>
+    public LevelStatus? Level => LeadersState?.Level;
+
     /// <summary>Whether the leader has a target, but knows nothing restorable of its cluster.</summary>
     public bool LacksBackup => LeadersState is { HasBackupTarget: true, LastRestorable: null };
 
@@ -123,6 +126,7 @@ internal sealed record ClusterReport(
         LastRestorable = status.LastRestorable is { } moment ? BackupCatalogue.Text(moment) : null,
         Position = BackupPosition.Parse(status.BackupPosition),
         LastFullBackup = status.LastFullBackup is { } full ? BackupCatalogue.Text(full) : null,
+        Level = status.Level is { } level ? level with { Obstacle = MessageText.Line(level.Obstacle) } : null,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         IsSuspended = status.IsSuspended,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
@@ -201,6 +205,9 @@ internal sealed record ServerState(
 
     /// <inheritdoc cref="ServerStatus.LastFullBackup"/>
     public string? LastFullBackup { get; init; }
+
+    /// <inheritdoc cref="ServerStatus.Level"/>
+    public LevelStatus? Level { get; init; }
 
     /// <summary>Whether its state is lost or outvoted.</summary>
     public bool IsStateUnusable { get; init; }

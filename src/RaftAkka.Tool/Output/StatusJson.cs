@@ -18,6 +18,12 @@ internal static class StatusJson
         ["lastRestorable"] = report.LastRestorable,
         ["lastFullBackup"] = report.LastFullBackup,
         ["position"] = report.Position?.ToString(),
+        ["featureLevel"] = report.Level is not { } level ? null : new JsonObject
+        {
+            ["level"] = level.Level,
+            ["adopted"] = level.IsAdopted,
+            ["obstacle"] = level.Obstacle is "" ? null : level.Obstacle,
+        },
         ["servers"] = report.Servers.ToJson(server => Of(server, report)),
         ["nonMembers"] = report.Outsiders.ToJson(server => Of(server, report)),
     };

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Tool.Output;
 
@@ -17,6 +18,7 @@ internal static class StatusTable
 
         if (Strength(report) is { } strength) output.WriteLine(strength);
         else if (report.Quorum) output.WriteLine("failures tolerated: unknown");
+        if (report.Level is { } level) output.WriteLine($"feature level {level.Level}: {Adoption(level)}");
         if (report.LacksBackup)
             output.WriteLine("backups: no position until the leader sees a verified backup of this cluster");
         if (report.LastRestorable is { } moment) output.WriteLine($"backups: restorable until {moment}");
@@ -76,6 +78,13 @@ internal static class StatusTable
             server.SnapshotPercent is { } percent ? $", {percent} % of the snapshot"
             : state.Leader is not null && report.LagOf(server) is > 0 and var lag ? $", {lag} entries behind"
             : "");
+
+    private static string Adoption(LevelStatus level) => level switch
+    {
+        { IsAdopted: true } => "adopted",
+        { Obstacle: "" } => "not adopted, until an instance of an application asks for it",
+        _ => $"not adopted, because {level.Obstacle}.",
+    };
 
     private static string Outsider(ServerReport server) =>
         $"{server.Id}: It answers{(server.Address.Length > 0 ? $" at {server.Address}" : "")}, but is not among these "

@@ -37,6 +37,7 @@ internal sealed class ClientSession : UntypedActor
     private readonly CommandValidation _validation;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ReadQuota _allPolls;
+    private readonly Func<string?> _oldClient;
     private readonly PlainPort _port;
     private readonly OpenRequests _inFlight;
     private readonly SeenRequests _seen = new();
@@ -52,13 +53,14 @@ internal sealed class ClientSession : UntypedActor
 
     public ClientSession(
         RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation,
-        ReadQuota allPolls)
+        ReadQuota allPolls, Func<string?> oldClient)
     {
         _settings = settings;
         _server = server;
         _client = client;
         _validation = validation;
         _allPolls = allPolls;
+        _oldClient = oldClient;
         _port = new PlainPort(Context.System, settings.Group);
         _inFlight = new OpenRequests(allPolls);
         _telemetry = new RequestTelemetry(settings, Context.System.Scheduler);
@@ -69,8 +71,8 @@ internal sealed class ClientSession : UntypedActor
 
     public static Props Props(
         RaftNodeSettings settings, IActorRef server, ConnectedClient client, CommandValidation validation,
-        ReadQuota allPolls) =>
-        Akka.Actor.Props.Create(() => new ClientSession(settings, server, client, validation, allPolls));
+        ReadQuota allPolls, Func<string?> oldClient) =>
+        Akka.Actor.Props.Create(() => new ClientSession(settings, server, client, validation, allPolls, oldClient));
 
     protected override void PreStart()
     {
@@ -355,7 +357,11 @@ internal sealed class ClientSession : UntypedActor
             IsRegistration = kind == EntryKind.OpenSession,
         });
         var isGuarded = kind == EntryKind.Commands && _port.Guards(Sender);
-        _server.Tell(new Propose(batch, kind, payload) { Trace = observed?.Trace, IsUrgent = isUrgent, IsGuarded = isGuarded }, Self);
+        var propose = new Propose(batch, kind, payload)
+        {
+            Trace = observed?.Trace, IsUrgent = isUrgent, IsGuarded = isGuarded, OldClient = _oldClient(),
+        };
+        _server.Tell(propose, Self);
     }
 
     private void Read(SendQueries queries)

@@ -128,6 +128,7 @@ internal sealed class ClientSessions : UntypedActor
         }
 
         _clients.Moved(client, address, now);
+        if (connect.Release < ReleaseLevel.Current) _clients.MarkOld(client);
         client.Session.Tell(new ClientArrived(Sender, _view, address.IsExternal));
     }
 
@@ -167,6 +168,7 @@ internal sealed class ClientSessions : UntypedActor
         OnRequest(ask with
         {
             Clients = _clients.Count,
+            OldClient = _clients.OldClient,
             Groups = RaftHost.Of(Context.System).Groups.Started,
             EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl,
 
@@ -222,7 +224,8 @@ internal sealed class ClientSessions : UntypedActor
         var number = (++_sessionCount).ToString(CultureInfo.InvariantCulture);
         var dispatcher = _validation.IsNeeded ? CallerRunsDispatcher.MachineName : Context.Props.Dispatcher;
         var session = Context.ActorOf(
-            ClientSession.Props(_settings, _server, client, _validation, _polls).WithDispatcher(dispatcher),
+            ClientSession.Props(_settings, _server, client, _validation, _polls, () => _clients.OldClient)
+                .WithDispatcher(dispatcher),
             $"{number}-{name}");
 
         // The session is a local child. Only watching remote actors is forbidden.

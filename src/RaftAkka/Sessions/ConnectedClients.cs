@@ -14,8 +14,13 @@ internal sealed class ConnectedClients(RaftNodeSettings settings)
     private readonly Dictionary<IActorRef, ConnectedClient> _bySession = [];
     private readonly Dictionary<Address, HashSet<ConnectedClient>> _byAddress = [];
     private readonly Dictionary<string, ClientHost> _hosts = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<ConnectedClient> _old = [];
+    private volatile string? _oldClient;
 
     public int Count => _byName.Count;
+
+    /// <summary>The host of a client of an earlier release; null if there is none. Any thread may read it.</summary>
+    public string? OldClient => _oldClient;
 
     public IEnumerable<ConnectedClient> All => _byName.Values;
 
@@ -59,6 +64,13 @@ internal sealed class ConnectedClients(RaftNodeSettings settings)
         AddAddress(client);
     }
 
+    /// <summary>Call when a client of an earlier release has connected.</summary>
+    public void MarkOld(ConnectedClient client)
+    {
+        _old.Add(client);
+        _oldClient = client.Host.Name;
+    }
+
     /// <summary>Removes a client whose session actor has stopped or will stop.</summary>
     public bool Remove(IActorRef session, [NotNullWhen(true)] out ConnectedClient? client)
     {
@@ -67,6 +79,7 @@ internal sealed class ConnectedClients(RaftNodeSettings settings)
         _byName.Remove(client.Name);
         RemoveAddress(client);
         client.Host.Clients--;
+        if (_old.Remove(client)) _oldClient = _old.FirstOrDefault()?.Host.Name;
         return true;
     }
 

@@ -63,6 +63,8 @@ internal static class SettingTables
         .Bytes("segment-bytes", s => s.SegmentBytes, (s, x) => s with { SegmentBytes = x }, 64 * KiB, GiB)
         .Add("disk-reserve", s => s.ReservesDiskSpace, (s, x) => s with { ReservesDiskSpace = x },
             (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("hold-feature-level", s => s.HoldsFeatureLevel, (s, x) => s with { HoldsFeatureLevel = x },
+            (reader, key, usual) => reader.Boolean(key, usual))
         .Add("schedule-collections", s => s.ScheduleCollections, (s, x) => s with { ScheduleCollections = x },
             (reader, key, usual) => reader.Boolean(key, usual))
         .Count("snapshots.every-entries", s => s.SnapshotEveryEntries, (s, x) => s with { SnapshotEveryEntries = x })

@@ -117,6 +117,7 @@ public sealed class RaftClientTests : StillTestKit
         var client = RaftClient.Start(Sys, Settings, _ => server.Ref, "my-client");
         var result = client.ExecuteAsync(ClientTest.Bytes("a"));
         var connect = server.ExpectMsg<ConnectClient>();
+        Assert.Equal(ReleaseLevel.Current, connect.Release);
         Assert.Equal((Settings.Cluster, Settings.Group), (connect.Cluster, connect.Group));
         var n1 = new ServerId("n1");
         server.Reply(new ClientConnected(

@@ -28,6 +28,26 @@ public sealed class ClientSessionTests : SessionTest
     }
 
     [Fact]
+    public void Proposals_and_the_status_name_a_client_of_an_earlier_release_until_it_leaves()
+    {
+        StartSessions();
+        Sessions.Tell(new ConnectClient(Cluster, Group, "ann") { Release = ReleaseLevel.Current }, Ann.Ref);
+        Ann.ExpectMsg<ClientConnected>();
+        var (session, bea) = (Ann.LastSender, CreateTestProbe("bea"));
+
+        Sessions.Tell(new ConnectClient(Cluster, Group, "bea") { Identity = "10.0.0.7" }, bea.Ref);
+        bea.ExpectMsg<ClientConnected>();
+        session.Tell(new SendCommands(3, Payload()), Ann.Ref);
+        Assert.Equal("10.0.0.7", Server.ExpectMsg<Propose>().OldClient);
+        Sessions.Tell(new AskStatus(Cluster, Group), Ann.Ref);
+        Assert.Equal("10.0.0.7", Server.ExpectMsg<AskStatus>().OldClient);
+
+        bea.LastSender.Tell(new DisconnectClient(SessionId.None), bea.Ref);
+        session.Tell(new SendCommands(4, Payload()), Ann.Ref);
+        Assert.Null(Server.ExpectMsg<Propose>().OldClient);
+    }
+
+    [Fact]
     public void A_client_that_connects_again_learns_which_requests_are_in_progress()
     {
         var session = StartSession();

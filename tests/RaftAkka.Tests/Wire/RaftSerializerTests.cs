@@ -180,6 +180,12 @@ public sealed class RaftSerializerTests
         Assert.Null(Decoded(connected).CommandType);
         Assert.Equal("Reserve", Decoded(connected with { CommandType = "Reserve" }).CommandType);
         Assert.True(Decoded(status with { IsSuspended = true }).IsSuspended);
+
+        var connect = WireMessages.Golden.OfType<ConnectClient>().Single();
+        var level = new LevelStatus(7, IsAdopted: false, "n2 holds it back");
+        Assert.Equal(ReleaseLevel.Unknown, Decoded(connect).Release);
+        Assert.Equal(ReleaseLevel.Current, Decoded(connect with { Release = ReleaseLevel.Current }).Release);
+        Assert.Equal(level, Decoded(status with { Level = level }).Level);
     }
 
     [Fact]

@@ -92,6 +92,7 @@ internal static class JsonFields
             Version = "",
             LastRestorable = "",
             LastFullBackup = "",
+            Level = new(7, false, "n2 holds it back"),
             Problems = [""],
         };
         var server = new ServerReport("n1", "n1:1", state, Problem: "") { SnapshotPercent = 1 };

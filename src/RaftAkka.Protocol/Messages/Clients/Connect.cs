@@ -47,6 +47,9 @@ public sealed record ConnectClient(ClusterId Cluster, GroupName Group, string Cl
     /// which it could not reach. Set like <see cref="Identity"/>.
     /// </summary>
     public bool IsExternal { get; init; }
+
+    /// <summary>The client's release. Releases up to 0.8.0 do not tell it.</summary>
+    internal ReleaseLevel Release { get; init; }
 }
 
 /// <summary>The server accepts the client. The sender is the client's <c>ClientSession</c> actor.</summary>

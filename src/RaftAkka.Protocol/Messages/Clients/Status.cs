@@ -25,7 +25,19 @@ internal sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterR
 
     /// <summary>The groups at the server's address, which that actor also sets. Not on the wire.</summary>
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];
+
+    /// <summary>
+    /// The host of a connected client of an earlier release, which that actor also sets; null if there is none.
+    /// Not on the wire.
+    /// </summary>
+    internal string? OldClient { get; init; }
 }
+
+/// <summary>Whether a journal has adopted the feature level of its leader's release.</summary>
+/// <param name="Level">That level.</param>
+/// <param name="IsAdopted">Whether the state has it, which prevents a downgrade.</param>
+/// <param name="Obstacle">Who holds it up, and what to do; empty if nobody does.</param>
+internal sealed record LevelStatus(byte Level, bool IsAdopted, string Obstacle);
 
 /// <summary>The status of a server.</summary>
 /// <param name="Server">The server.</param>
@@ -123,6 +135,9 @@ public sealed record ServerStatus(
 
     /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
     internal string EndpointUrl { get; init; } = "";
+
+    /// <summary>Null unless the server leads a journal.</summary>
+    internal LevelStatus? Level { get; init; }
 
     internal ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
 

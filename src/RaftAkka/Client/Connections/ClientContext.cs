@@ -16,7 +16,9 @@ namespace RaftAkka.Client.Connections;
 internal sealed class ClientContext(
     RaftClientSettings settings, string client, IServers servers, ClientEvents events, IActorRef self, IScheduler scheduler)
 {
-    private readonly ConnectClient _connect = new(settings.Cluster, settings.Group, client);
+    private readonly ConnectClient _connect =
+        new(settings.Cluster, settings.Group, client) { Release = Protocol.ReleaseLevel.Current };
+
     private readonly SelfTick _flush = new("Flush");
 
     public RaftClientSettings Settings => settings;

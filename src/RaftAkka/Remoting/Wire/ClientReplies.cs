@@ -115,6 +115,8 @@ internal static class ClientReplies
     {
         var proto = RequiredOf(message);
         if (message.FailuresTolerated is { } failures) proto.FailuresTolerated = failures;
+        if (message.Level is var (level, isAdopted, obstacle))
+            proto.Level = new() { Level = level, IsAdopted = isAdopted, Obstacle = Fields.CutText(obstacle) };
         return proto;
     }
 
@@ -181,6 +183,10 @@ internal static class ClientReplies
         IsSpare = proto.IsSpare,
         IsContradicted = proto.IsContradicted,
         IsSuspended = proto.IsSuspended,
+        Level = proto.Level is { } level
+            ? new(byte.CreateSaturating(level.Level), level.IsAdopted,
+                Fields.Text(manifest, "the obstacle", level.Obstacle))
+            : null,
         LastRestorable = Fields.Time(manifest, "the last restorable moment", proto.LastRestorable),
         BackupPosition = Fields.Text(manifest, "the position of the backups", proto.BackupPosition),
         LastFullBackup = Fields.Time(manifest, "the last full backup", proto.LastFullBackup),

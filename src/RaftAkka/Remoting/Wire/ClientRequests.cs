@@ -10,7 +10,7 @@ internal static class ClientRequests
     public static IMessage ToProto(ConnectClient message) => new Proto.ConnectClient
     {
         Cluster = message.Cluster.Value, Group = message.Group.Value, Client = message.Client, Identity = message.Identity,
-        IsExternal = message.IsExternal,
+        IsExternal = message.IsExternal, Release = (uint)message.Release,
     };
 
     public static ConnectClient FromProto(string manifest, Proto.ConnectClient proto) => new(
@@ -20,6 +20,7 @@ internal static class ClientRequests
     {
         Identity = Fields.Text(manifest, "the identity", proto.Identity),
         IsExternal = proto.IsExternal,
+        Release = (ReleaseLevel)byte.CreateSaturating(proto.Release),
     };
 
     public static IMessage ToProto(RequestDenied message) => new Proto.RequestDenied

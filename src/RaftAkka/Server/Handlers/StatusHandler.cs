@@ -52,6 +52,7 @@ internal sealed class StatusHandler(RoleContext context, BackupHealth? backups) 
             Clients = ask.Clients,
             EndpointUrl = ask.EndpointUrl,
             Groups = ask.Groups,
+            Level = role.Adoption?.StatusWith(ask.OldClient),
         };
     }
 }

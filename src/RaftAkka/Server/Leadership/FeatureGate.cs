@@ -3,11 +3,9 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Clients;
-using RaftAkka.Protocol.Rules;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
-using RaftAkka.Server.StateMachine;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Server.Leadership;
@@ -15,16 +13,17 @@ namespace RaftAkka.Server.Leadership;
 /// <summary>
 /// Publishes the lowest feature level that the members are known to have. Refuses the commands of a level
 /// until every member has that level, so that a rolling upgrade suspends no server. See <see
-/// cref="IFeatureLevels.FeatureLevelMax"/>.
+/// cref="IFeatureLevels.FeatureLevelMax"/>. A journal's newest level needs a <see cref="LevelAdoption"/>.
 /// </summary>
-internal sealed class FeatureGate(ServerContext server, Followers followers, Applier applier)
+internal sealed class FeatureGate(ServerContext server, Followers followers, LevelAdoption adoption)
 {
     private IJournalEnd? Journal => server.Parts.Journal;
 
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
-        var level = server.Parts.FeatureLevel;
+        adoption.ObserveState();
+        var level = server.FeatureLevel;
         foreach (var follower in followers.All)
             if (!follower.IsBeingRemoved) level = Math.Min(level, KnownLevelOf(follower));
 
@@ -34,16 +33,37 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, App
     /// <returns>Whether the proposal may enter the log. Otherwise its sender has a refusal.</returns>
     public bool Admits(Propose propose, IActorRef sender)
     {
-        if (propose.Kind != EntryKind.Commands || server.Parts.FeatureLevel == 0
-            || CommandBatch.FeatureLevelOf(propose.Payload.Span) is not (> 0 and var needed)
-            || Lowest() is not { } member || LevelOf(member) >= needed)
-            return true;
+        if (propose.Kind != EntryKind.Commands || server.Parts.FeatureLevel == 0) return true;
+
+        adoption.ObserveState();
+        var needed = CommandBatch.FeatureLevelOf(propose.Payload.Span);
+        if (needed == 0) return true;
+
+        return Journal is { } journal && needed > journal.FeatureLevelMin
+            ? needed <= journal.FeatureLevelOfState || AdmitsAdoption(propose, sender, journal, needed)
+            : AdmitsForMembers(propose, sender, needed);
+    }
+
+    private bool AdmitsAdoption(Propose propose, IActorRef sender, IJournalEnd journal, byte needed)
+    {
+        if (adoption.ObstacleTo(needed, propose.OldClient) is not { } obstacle) return true;
+
+        if (adoption.IsStateBehind)
+            server.Refuse(
+                sender, propose.Batch, RefusalReason.Busy, $"{server.Id} is still applying earlier entries.");
+        else
+            RefuseAbove(
+                journal.FeatureLevelMin, propose, sender,
+                $"the journal has not adopted feature level {needed} yet: {obstacle}");
+        return false;
+    }
+
+    private bool AdmitsForMembers(Propose propose, IActorRef sender, byte needed)
+    {
+        if (Lowest() is not { } member || LevelOf(member) >= needed) return true;
 
         var facts = $"the command needs feature level {needed} on every member, and {member.Peer} ";
-        var isStateBehind = Journal is not null
-            && !ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term);
-        if (member.Report is null
-            && (isStateBehind || server.Now - member.LastHeard < server.Settings.ElectionTimeoutMax))
+        if (member.Report is null && server.Now - member.LastHeard < server.Settings.ElectionTimeoutMax)
         {
             server.Refuse(sender, propose.Batch, RefusalReason.Busy, facts + "has not told its level yet");
             return false;
@@ -52,15 +72,20 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, App
         facts += member.Report is null
             ? "does not answer, so its level is unknown. Start it with this version, or remove it"
             : $"has level {LevelOf(member)}. Upgrade it";
+        RefuseAbove(LevelOf(member), propose, sender, facts);
+        return false;
+    }
+
+    // The client sends the batch's other commands again.
+    private void RefuseAbove(byte level, Propose propose, IActorRef sender, string facts)
+    {
         CommandBatch.TryDecode(propose.Payload, out var batch);
         var levels = server.Parts.Features!.Value.Levels;
-        var causes = batch!.Commands.Where(
-            command => MachineFeatures.LevelOf(levels, command.Body.Span) > LevelOf(member));
+        var causes = batch!.Commands.Where(command => MachineFeatures.LevelOf(levels, command.Body.Span) > level);
         sender.Tell(new ProposalRefused(propose.Batch, RefusalReason.Malformed, server.View.Current, facts)
         {
             Causes = [.. causes.Take(WireLimits.CausesMax).Select(command => command.Sequence)],
         });
-        return false;
     }
 
     // An answer is better evidence than silence.

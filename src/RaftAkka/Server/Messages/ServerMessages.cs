@@ -27,6 +27,9 @@ internal sealed record Propose(long Batch, EntryKind Kind, ReadOnlyMemory<byte> 
 
     /// <summary>Whether it may enter the log only while the machine's data needs no password.</summary>
     public bool IsGuarded { get; init; }
+
+    /// <summary>As <see cref="AskStatus.OldClient"/>.</summary>
+    public string? OldClient { get; init; }
 }
 
 /// <summary>The entry is not in the log, or the outcome is unknown.</summary>

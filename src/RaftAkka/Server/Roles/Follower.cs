@@ -160,7 +160,7 @@ internal sealed class Follower : Role
             Capacity = Server.Capacity.Own,
             Room = Context.Snapshots.MeasureRoom(),
             Backlog = Context.Applier.Backlog.SlowingPercent,
-            FeatureLevel = Server.Parts.FeatureLevel,
+            FeatureLevel = Server.FeatureLevel,
             IsSpare = Server.Settings.IsSpare,
             Fitness = Context.Fitness,
             WantsCommits = Context.Reads.WantsCommits,

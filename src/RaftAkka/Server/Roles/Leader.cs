@@ -62,7 +62,8 @@ internal sealed class Leader : Role
             new(server, context.Applier, context.Snapshots, _proposals, to, _installs.OfferTo(to));
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
-        var features = new FeatureGate(server, _followers, context.Applier);
+        Adoption = new LevelAdoption(server, _followers, context.Applier);
+        var features = new FeatureGate(server, _followers, Adoption);
         var rate = new WriteRate(server, members, _followers, context.Applier.Backlog);
         var logins = new LoginGate(server, context.Applier);
         var admission = new ProposalAdmission(server, features, logins, diskGate, _proposals, rate);
@@ -93,6 +94,8 @@ internal sealed class Leader : Role
     public override WriteRate WriteRate => _upkeep.Admission.Rate;
 
     public override FailureTolerance Tolerance { get; }
+
+    public override LevelAdoption Adoption { get; }
 
     // A client's upload that fills this server's link makes it lose the followers' packets, too.
     private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance

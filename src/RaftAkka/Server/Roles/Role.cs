@@ -46,6 +46,9 @@ internal abstract class Role(RoleContext context)
     /// <summary>How many failures the cluster can take; null unless the server leads.</summary>
     public virtual FailureTolerance? Tolerance => null;
 
+    /// <summary>What decides on a journal's feature level; null unless the server leads.</summary>
+    public virtual LevelAdoption? Adoption => null;
+
     /// <summary>How fast commands are admitted; null unless the server leads.</summary>
     public virtual WriteRate? WriteRate => null;
 

@@ -50,6 +50,11 @@ internal sealed class ServerContext(
     /// <summary>The calendar time, for people and state machines. Nothing in Raft depends on it.</summary>
     public DateTimeOffset CalendarTime => clock.Now;
 
+    /// <summary>The feature level that this server offers: its machine's, unless it holds that back.</summary>
+    public byte FeatureLevel => settings.HoldsFeatureLevel && parts.Journal is { } journal
+        ? Math.Max(journal.FeatureLevelMin, journal.FeatureLevelOfState)
+        : parts.FeatureLevel;
+
     public PeerClocks PeerClocks { get; } = new();
 
     public OldPeers OldPeers { get; } = new(parts, events);
