@@ -4,6 +4,7 @@ using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Code;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates;
@@ -94,7 +95,7 @@ internal sealed class ImmutableState(Assembly[] own)
         let property = Array.Find(type.GetProperties(), one => Construction.AreAlike(one.Name, name))
         let assembly = field.DeclaringType!.Assembly
         let isVisible = field.IsPublic
-            || ((own.Contains(assembly) || ApplicationProjects.Include(assembly))
+            || ((own.Contains(assembly) || ApplicationBuild.IsProject(assembly))
                 && !ReplayedCode.IsExempt(field))
         where isVisible || property is not null
         select isVisible

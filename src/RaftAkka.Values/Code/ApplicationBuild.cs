@@ -1,7 +1,9 @@
 using System.Collections.Frozen;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
+using System.Text.Json;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Code;
@@ -20,6 +22,10 @@ internal enum Origin
 }
 
 /// <summary>An application's assemblies, with all that they refer to, even if that has not run yet.</summary>
+/// <remarks>
+/// A hash must miss nothing, so it takes each assembly that may be the application's. A refusal must not
+/// guess, so it asks <see cref="IsProject"/>.
+/// </remarks>
 internal sealed class ApplicationBuild
 {
     // The keys that sign .NET, ASP.NET Core, EF Core and Microsoft.Extensions.
@@ -38,6 +44,11 @@ internal sealed class ApplicationBuild
     ];
 
     private static readonly ConditionalWeakTable<Assembly, Facts> Known = [];
+    private static readonly FrozenSet<string> ProjectNames = [.. ReadProjectNames()];
+
+    // The compiler drops the reference to a project whose classes only a scan or a setting names.
+    private static readonly Lazy<Assembly[]> Projects = new(() =>
+        [.. ProjectNames.Select(name => TryLoad(AssemblyLoadContext.Default, new(name))).OfType<Assembly>()]);
 
     private readonly HashSet<string> _ownKeys;
     private readonly List<Assembly> _all;
@@ -46,6 +57,9 @@ internal sealed class ApplicationBuild
     /// <param name="others">Further ones that it uses.</param>
     public ApplicationBuild(IReadOnlyList<Assembly> own, IEnumerable<Assembly> others)
     {
+        // The projects are those of the process, so they say nothing about a program in another context.
+        if (own.Any(one => AssemblyLoadContext.GetLoadContext(one) == AssemblyLoadContext.Default))
+            own = [.. own, .. Projects.Value];
         _ownKeys = ["", .. own.Select(one => FactsOf(one).Key)];
         _all = [.. WithReferences(own.Concat(others))];
     }
@@ -53,11 +67,19 @@ internal sealed class ApplicationBuild
     /// <summary>All but the platform.</summary>
     public IReadOnlyList<Assembly> Assemblies => _all;
 
+    /// <summary>Those with the origin <see cref="Origin.Application"/>.</summary>
+    public IEnumerable<Assembly> OwnAssemblies => _all.Where(one => OriginOf(one) == Origin.Application);
+
     /// <summary>The types of the application's assemblies, nested ones included.</summary>
     public IEnumerable<Type> OwnTypes => Own.SelectMany(one => one.Types);
 
-    private IEnumerable<Facts> Own =>
-        _all.Where(one => OriginOf(one) == Origin.Application).Select(FactsOf);
+    private IEnumerable<Facts> Own => OwnAssemblies.Select(FactsOf);
+
+    /// <summary>
+    /// Whether the program's <c>deps.json</c> lists an assembly as a project, and not as a package. A program
+    /// that is published as a single file has no such file, and so no known project.
+    /// </summary>
+    public static bool IsProject(Assembly assembly) => ProjectNames.Contains(assembly.GetName().Name!);
 
     public static bool IsOfPlatform(Type? type) =>
         type is null || type.HasElementType || FactsOf(type.Assembly).IsPlatform;
@@ -94,8 +116,45 @@ internal sealed class ApplicationBuild
     private static IEnumerable<Assembly> WithReferences(IEnumerable<Assembly> roots) => Types.Walk(
         roots.Where(root => !root.IsDynamic && !FactsOf(root).IsPlatform), one => FactsOf(one).References);
 
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "The file is a constant part of the program.")]
+    private static List<string> ReadProjectNames()
+    {
+        var path = (AppContext.GetData("APP_CONTEXT_DEPS_FILES") as string)?.Split(';')[0];
+        if (!File.Exists(path)) return [];
+
+        using var file = JsonDocument.Parse(File.ReadAllText(path));
+        var libraries = file.RootElement.GetProperty("libraries");
+
+        // RaftAkka is a project too if the application builds it from its source.
+        return
+        [
+            .. from target in file.RootElement.GetProperty("targets").EnumerateObject()
+               from library in target.Value.EnumerateObject()
+               where libraries.GetProperty(library.Name).GetProperty("type").ValueEquals("project")
+                   && library.Value.TryGetProperty("runtime", out _)
+               from assembly in library.Value.GetProperty("runtime").EnumerateObject()
+               where !assembly.Name.StartsWith("RaftAkka.", StringComparison.Ordinal)
+               select Path.GetFileNameWithoutExtension(assembly.Name),
+        ];
+    }
+
+    private static Assembly? TryLoad(AssemblyLoadContext context, AssemblyName name)
+    {
+        try
+        {
+            return context.LoadFromAssemblyName(name);
+        }
+        catch (Exception e) when (e is FileNotFoundException or FileLoadException or BadImageFormatException)
+        {
+            return null;   // A library may refer to an optional one, whose code then cannot run either.
+        }
+    }
+
     private sealed class Facts(Assembly assembly)
     {
+        private readonly AssemblyLoadContext _context =
+            AssemblyLoadContext.GetLoadContext(assembly) ?? AssemblyLoadContext.Default;
+
         public string Key { get; } = KeyOf(assembly.GetName());
 
         public bool IsPlatform { get; } = IsOfPlatform(assembly.GetName())
@@ -104,8 +163,9 @@ internal sealed class ApplicationBuild
 
         public Assembly[] References => field ??=
         [
-            .. assembly.GetReferencedAssemblies().Where(name => !IsOfPlatform(name)).Select(TryLoad)
-                .OfType<Assembly>().Where(one => !FactsOf(one).IsPlatform),
+            .. assembly.GetReferencedAssemblies().Where(name => !IsOfPlatform(name))
+                .Select(name => TryLoad(_context, name)).OfType<Assembly>()
+                .Where(one => !FactsOf(one).IsPlatform),
         ];
 
         public Type[] Types => field ??= [.. DerivedTypes.TypesOf(assembly)];
@@ -114,19 +174,5 @@ internal sealed class ApplicationBuild
             .SelectMany(type => type.WithBases().Skip(1).Concat(type.GetInterfaces())
                 .Select(parent => parent.Definition()).Distinct().Select(parent => (parent, type)))
             .ToLookup(pair => pair.parent, pair => pair.type);
-
-        private Assembly? TryLoad(AssemblyName name)
-        {
-            try
-            {
-                return (AssemblyLoadContext.GetLoadContext(assembly) ?? AssemblyLoadContext.Default)
-                    .LoadFromAssemblyName(name);
-            }
-            catch (Exception e) when (
-                e is FileNotFoundException or FileLoadException or BadImageFormatException)
-            {
-                return null;   // A library may refer to an optional one, whose code then cannot run either.
-            }
-        }
     }
 }

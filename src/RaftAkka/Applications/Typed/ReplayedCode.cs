@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
+using RaftAkka.Typed.Code;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed;
@@ -95,7 +96,7 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
     private IEnumerable<MethodBase> Checked(IEnumerable<MethodBase> methods, MethodBase? caller) =>
         from called in methods
         where called.DeclaringType is { IsArray: false }
-            && (_own.Contains(called.Module.Assembly) || ApplicationProjects.Include(called.Module.Assembly))
+            && (_own.Contains(called.Module.Assembly) || ApplicationBuild.IsProject(called.Module.Assembly))
         let method = OverrideOf(called, caller)
         where !IsExempt(method) && !IsLogger(method.DeclaringType!)
         select (MethodBase)method.DeclaringType!.Definition().GetMemberWithSameMetadataDefinitionAs(method);

@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Code;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Declaring;
 
@@ -60,9 +61,9 @@ public sealed class ReplayCheckTests
     [Fact]
     public void A_referenced_project_belongs_to_the_application_and_no_package_does()
     {
-        Assert.True(ApplicationProjects.Include(System.Reflection.Assembly.Load("Shop")));
-        Assert.False(ApplicationProjects.Include(typeof(AtomicCounter).Assembly));
-        Assert.False(ApplicationProjects.Include(typeof(Aggregate).Assembly));
+        Assert.True(ApplicationBuild.IsProject(System.Reflection.Assembly.Load("Shop")));
+        Assert.False(ApplicationBuild.IsProject(typeof(AtomicCounter).Assembly));
+        Assert.False(ApplicationBuild.IsProject(typeof(Aggregate).Assembly));
     }
 
     internal static string? RefusalOf(Type aggregate, InputValues? values = null)
