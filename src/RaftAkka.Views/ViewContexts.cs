@@ -51,8 +51,10 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
-    public CodeHash CodeOf(Type handler, ViewOptions options, ReadingCode reading) =>
-        _model!.Code.HashWith(reading.NewRoots(), typeof(TContext), handler, options.EventTypes);
+    public CodeHash CodeOf(Type handler, ViewOptions options, ReadingCode reading) => _model!.Code.HashWith(
+        reading.NewRoots(), typeof(TContext), handler,
+        isRegistered: services.GetService<IServiceProviderIsService>()?.IsService(handler) ?? true,
+        options.EventTypes);
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
     public FileLayout LayoutOf(ViewOptions options, CodeHash code, ViewCulture culture) => _model!.LayoutWith(

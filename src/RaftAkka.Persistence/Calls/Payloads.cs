@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
+using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
@@ -59,8 +60,10 @@ internal sealed class Payloads(
     public TypedValueSerializer? TypedValues => field ??= TypedValueSerializer.Of(system);
 
     /// <summary>What finds the classes for Akka's JSON; null if that goes by their full names.</summary>
-    public ISerializationBinder? JsonBinder =>
-        (Json as NewtonSoftJsonSerializer)?.Settings.SerializationBinder;
+    public ISerializationBinder? JsonBinder => JsonSettings?.SerializationBinder;
+
+    /// <summary>Null if the application has put another serializer in place of Akka's JSON.</summary>
+    public JsonSerializerSettings? JsonSettings => (Json as NewtonSoftJsonSerializer)?.Settings;
 
     private Serializer Json => system.Serialization.FindSerializerForType(typeof(Payloads), "json");
 

@@ -15,7 +15,7 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
 {
     // What is stored stays as it is, whatever these become.
     private static readonly string[] Writers =
-        ["ToJournal", "Manifest", "ToBinary", "get_Identifier", "get_IncludeManifest"];
+        ["ToJournal", "Manifest", "ToBinary", "get_IncludeManifest", "WriteJson", "BindToName"];
 
     /// <summary>The roots that all aggregates and views share. The caller adds its own.</summary>
     public CodeRoots NewRoots()
@@ -31,6 +31,7 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
         }
 
         AddSerializers(roots);
+        AddPartsOfJson(roots);
         AddAdapters(roots);
         return roots;
     }
@@ -56,6 +57,23 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
         foreach (var serializer in named.Concat(made ?? Enumerable.Empty<Service>()))
             if (!ApplicationBuild.IsOfPlatform(serializer.Class))
                 roots.Add(serializer with { Ignored = Writers });
+    }
+
+    // Akka has collected them from its HOCON and from its setup. It replaces any resolver of contracts.
+    private void AddPartsOfJson(CodeRoots roots)
+    {
+        if (payloads.JsonSettings is not { } json) return;
+
+        object?[] parts = [.. json.Converters, json.SerializationBinder, json.EqualityComparer];
+        foreach (var type in parts.OfType<object>().Select(part => part.GetType()))
+        {
+            // Akka adds one of Json.NET's converters itself, so that library's version must not count.
+            if (type.Assembly == json.GetType().Assembly) roots.Settings.Add(CodeText.NameOf(type));
+            else if (!ApplicationBuild.IsOfPlatform(type))
+                roots.Add(new Service(type, Creator.Program) { Ignored = Writers });
+        }
+
+        foreach (var call in new Delegate?[] { json.Error, json.ReferenceResolverProvider }) roots.Add(call);
     }
 
     private void AddAdapters(CodeRoots roots)

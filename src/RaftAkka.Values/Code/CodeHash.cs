@@ -16,8 +16,11 @@ internal sealed record CodeHash(string Text, string? WholeBuildReason)
 {
     public static CodeHash Of(CodeRoots roots)
     {
-        List<MemberInfo> members = [.. roots.Members, .. Upcasters.MethodsOf(roots.Upcaster)];
+        roots.Add(roots.Upcaster);
+        List<MemberInfo> members = [.. roots.Members];
         var build = new ApplicationBuild(roots.Assemblies, members.SelectMany(AssembliesOf));
+        if (roots.WholeBuildReason is { } known) return OfWholeBuild(known);
+
         try
         {
             Upcasters.AddTo(roots, build);
@@ -26,11 +29,17 @@ internal sealed record CodeHash(string Text, string? WholeBuildReason)
         }
         catch (Exception e) when (e is UntraceableException or (SystemException and not OutOfMemoryException))
         {
-            // One build may have several classes or upcasters, of which a setting chooses.
+            return OfWholeBuild(
+                e is UntraceableException ? e.Message : $"its code cannot be read: {e.Message.TrimEnd('.')}");
+        }
+
+        // One build may have several classes or upcasters, of which a setting chooses.
+        CodeHash OfWholeBuild(string reason)
+        {
             var chosen = members.Select(one => $"{CodeText.NameOf(one)} {one.MetadataToken}");
             return new(
                 HashOf([.. roots.Settings, .. chosen, .. ApplicationBuild.VersionsOf(build.Assemblies)]),
-                e is UntraceableException ? e.Message : $"its code cannot be read: {e.Message.TrimEnd('.')}");
+                reason);
         }
     }
 

@@ -48,6 +48,9 @@ internal sealed class CodeRoots
 
     public Delegate? Upcaster { get; set; }
 
+    /// <summary>Says why the members do not show all code that runs; null if they do.</summary>
+    public string? WholeBuildReason { get; set; }
+
     public Func<Type, bool> IsTypedValue { get; set; } = _ => false;
 
     /// <summary>Whether the members have all classes of the events that the code can get.</summary>
@@ -61,5 +64,17 @@ internal sealed class CodeRoots
     {
         Services.Add(service);
         Members.Add(service.Class);
+    }
+
+    /// <summary>Adds the methods of a delegate that the program has made.</summary>
+    public void Add(Delegate? callback)
+    {
+        foreach (var call in callback?.GetInvocationList() ?? [])
+        {
+            if (call.Method.DeclaringType is null || (call.Method.IsStatic && call.Target is not null))
+                WholeBuildReason ??= $"{CodeText.Display(call.Method)} was made at run time";
+            else if (call.Target is { } target) Services.Add(new Service(target.GetType(), Creator.Program));
+            if (call.Method.DeclaringType is not null) Members.Add(call.Method);
+        }
     }
 }

@@ -60,6 +60,8 @@ internal static class CodeText
     /// <summary>Names a member for the log. A lambda or a state machine has the name of its method.</summary>
     public static string Display(MemberInfo member)
     {
+        if (member is Type type) return type.Display();
+
         var (owner, name) = (member.DeclaringType, member.Name);
         for (; owner is { DeclaringType: { } outer } && owner.IsGenerated(); owner = outer)
             if (!owner.Name.StartsWith("<>", StringComparison.Ordinal)) name = owner.Name;

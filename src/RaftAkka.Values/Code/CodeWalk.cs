@@ -133,8 +133,19 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
 
     private void ReachAll(Type[] types) => Array.ForEach(types, type => Reach(type, withSubtypes: true));
 
-    private void DescribeSubtypes(Type type) => _lines.AddRange(build.SubtypesOf(type)
-        .OrderBy(NameOf, StringComparer.Ordinal).Select(subtype => Reach(subtype, withSubtypes: false)));
+    private void DescribeSubtypes(Type type)
+    {
+        foreach (var subtype in build.SubtypesOf(type).OrderBy(NameOf, StringComparer.Ordinal))
+        {
+            // A stored value names its own type arguments, and only those of the parent are in the code.
+            if (subtype.GetGenericArguments().Length > type.GetGenericArguments().Length
+                && !subtype.IsAbstract && subtype.WithBases().SelectMany(one => one.GetFields(Types.Own))
+                    .Any(field => field.FieldType.ContainsGenericParameters))
+                throw new UntraceableException(subtype, "may have any type argument");
+
+            _lines.Add(Reach(subtype, withSubtypes: false));
+        }
+    }
 
     private void DescribeType(Type type)
     {

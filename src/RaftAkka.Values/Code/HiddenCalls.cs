@@ -21,6 +21,8 @@ internal static class HiddenCalls
         ("System.Type", "GetType") => called.IsStatic ? Reflection : null,
         ("System.Type", "get_Assembly" or "InvokeMember" or "GetNestedType" or "GetNestedTypes") =>
             Reflection,
+        ("System.Type", "GetMember" or "GetMembers" or "GetMethod" or "GetMethods" or "GetFields") =>
+            Reflection,
         ("System.Delegate", "CreateDelegate") => Reflection,
         ("System.AppDomain" or "System.Runtime.Loader.AssemblyLoadContext", _) => Reflection,
         ("System.Reflection.Assembly" or "System.Reflection.Module", _) => Reflection,

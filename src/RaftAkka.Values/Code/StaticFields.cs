@@ -8,7 +8,8 @@ namespace RaftAkka.Typed.Code;
 /// <summary>Decides whether a static field only has what the initializer of its type has given it.</summary>
 /// <remarks>
 /// A readonly array or dictionary is the usual table of constants, but the program could also fill it at its
-/// start. So such a table is constant if all code that can see it only reads it.
+/// start. So such a table is constant if all code that can see it only reads it. The same goes for a
+/// library's object with setters, such as the options of a serializer.
 /// </remarks>
 internal sealed class StaticFields(ApplicationBuild build)
 {
@@ -23,8 +24,9 @@ internal sealed class StaticFields(ApplicationBuild build)
             return true;
 
         var type = field.FieldType;
-        return field.IsInitOnly && (IsImmutable(type)
-            || (IsTable(type) && ItemsOf(type).All(IsImmutable) && IsOnlyRead(field.AsDeclared())));
+        return field.IsInitOnly && (IsTable(type)
+            ? ItemsOf(type).All(IsImmutable) && IsOnlyRead(field.AsDeclared())
+            : IsImmutable(type) && (!HasSetters(type) || IsOnlyRead(field.AsDeclared())));
     }
 
     private static Type[] ItemsOf(Type type) =>
@@ -44,6 +46,9 @@ internal sealed class StaticFields(ApplicationBuild build)
 
     private bool IsTable(Type type) =>
         !build.IsOwn(type) && type.IsAssignableTo(typeof(IEnumerable)) && !IsReadOnly(type);
+
+    private bool HasSetters(Type type) => !build.IsOwn(type) && !type.IsValueType && !IsReadOnly(type)
+        && type.GetProperties().Any(property => property.SetMethod is { IsPublic: true, IsStatic: false });
 
     /// <summary>A library's object counts as a setting, unless it only holds data.</summary>
     public bool IsImmutable(Type type) => Types.Walk([type], PartsOf).All(part => build.IsOwn(part)
@@ -111,6 +116,13 @@ internal sealed class StaticFields(ApplicationBuild build)
                 || (code != OpCodes.Ldelema && code.Name!.StartsWith("ldelem", StringComparison.Ordinal));
 
         if (use.Parameter is { ParameterType: var parameter } && IsReadOnly(parameter)) return true;
+
+        // A library only reads its own options.
+        var held = source is FieldInfo field ? field.FieldType : ((MethodInfo)source).ReturnType;
+        if (!IsTable(held) && HasSetters(held))
+            return !build.IsOwn(called.DeclaringType) && (isInitializer || use.Parameter is not null
+                || (called is MethodInfo { ReturnType: var got } && got != typeof(void)
+                    && !(called.IsSpecialName && (IsTable(got) || HasSetters(got)))));
         if (!ApplicationBuild.IsOfPlatform(called.DeclaringType)) return false;
 
         return isInitializer

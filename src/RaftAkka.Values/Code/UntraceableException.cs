@@ -3,7 +3,7 @@ using System.Reflection;
 namespace RaftAkka.Typed.Code;
 
 /// <summary>The code does not show what it runs or reads, so the whole build counts.</summary>
-/// <param name="place">The method.</param>
+/// <param name="place">The method or the type.</param>
 /// <param name="fact">What it does, such as "uses dynamic".</param>
 internal sealed class UntraceableException(MemberInfo place, string fact)
     : Exception($"{CodeText.Display(place)} {fact}");

@@ -26,14 +26,17 @@ internal sealed class ViewCode
     /// <param name="roots">Has the code that reads events.</param>
     /// <param name="context">The class of the view's context.</param>
     /// <param name="handler">The class of its handler.</param>
+    /// <param name="isRegistered">Whether the application's services create that handler.</param>
     /// <param name="events">Its <see cref="ViewOptions.EventTypes"/>.</param>
-    public CodeHash HashWith(CodeRoots roots, Type context, Type handler, IReadOnlyList<Type> events)
+    public CodeHash HashWith(
+        CodeRoots roots, Type context, Type handler, bool isRegistered, IReadOnlyList<Type> events)
     {
         var ignored = HasOpaqueObjects ? [] : ModelBuilders;
         roots.Assemblies.AddRange([handler.Assembly, context.Assembly]);
         roots.IgnoredAttributes.Add(typeof(IndexAttribute));
         roots.HasAllEvents = events.Count > 0 && !events.Any(type => type.IsOfDotNet() && !type.IsSealed);
-        roots.Add(new Service(handler, Creator.Container));
+        if (isRegistered) AddRegistered(roots, handler);
+        else roots.Add(new Service(handler, Creator.Container));
         roots.Services.Add(new Service(context, Creator.RaftAkka) { Ignored = ignored });
 
         // The context counts with what EF Core calls, so a new query or index costs no build.
@@ -49,5 +52,17 @@ internal sealed class ViewCode
         roots.Members.AddRange(
             ofContext.Concat(ofModel).Concat(events).OrderBy(CodeText.NameOf, StringComparer.Ordinal));
         return CodeHash.Of(roots);
+    }
+
+    // The registration may choose a subclass, or be a factory that fills the handler's properties. To create
+    // a handler here would not show that code, and might need the view that is only starting.
+    private static void AddRegistered(CodeRoots roots, Type handler)
+    {
+        var build = new ApplicationBuild(roots.Assemblies, others: []);
+        var classes = build.SubtypesOf(handler).Append(handler).Where(type => !type.IsAbstract).ToList();
+        var only = classes is [{ ContainsGenericParameters: false } one] && build.IsOwn(handler) ? one : null;
+        roots.Add(new Service(only ?? handler, Creator.Program));
+        if (only is null)
+            roots.WholeBuildReason ??= $"{handler.Display()} is registered, and may have several classes";
     }
 }

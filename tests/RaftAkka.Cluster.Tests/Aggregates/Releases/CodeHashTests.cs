@@ -10,6 +10,8 @@ public sealed class CodeHashTests
     private const string Extra = "Extra(Paid paid) => 29";
     private const string Route = "\"/accounts\"";
 
+    private const string Setup = "values.ToSetup()";
+
     private static readonly Lazy<CodeHash> Account = new(() => HashOf("Account"));
 
     [Theory]
@@ -95,6 +97,77 @@ public sealed class CodeHashTests
     public void An_irrelevant_edit_keeps_the_hash(string what, string old, string next) =>
         Assert.True(HashOf("Account", old, next) == Account.Value, $"The hash has changed with {what}.");
 
+    [Theory]
+    [InlineData("NewtonSoftJsonSerializerSetup.Create(json => json.Converters.Add(new Own()))", """
+        class Own : Newtonsoft.Json.JsonConverter<Money>
+        {
+            public override Money ReadJson(Newtonsoft.Json.JsonReader reader, Type type, Money old, bool has,
+                Newtonsoft.Json.JsonSerializer json) => new(# * (long)reader.ReadAsInt32()!);
+            public override void WriteJson(
+                Newtonsoft.Json.JsonWriter writer, Money value, Newtonsoft.Json.JsonSerializer json) { }
+        }
+        """)]
+    [InlineData("NewtonSoftJsonSerializerSetup.Create(json => json.SerializationBinder = new Own())", """
+        class Own : Newtonsoft.Json.Serialization.DefaultSerializationBinder
+        {
+            public override Type BindToType(string? assembly, string name) =>
+                name == "Old#" ? typeof(Paid) : base.BindToType(assembly, name);
+        }
+        """)]
+    [InlineData("SerializationSetup.Create(system => "
+        + "[Akka.Serialization.SerializerDetails.Create(\"own\", new Own(system), [])])", """
+        class Own(ExtendedActorSystem system) : Akka.Serialization.Serializer(system)
+        {
+            public override int Identifier => 90#;
+            public override bool IncludeManifest => false;
+            public override byte[] ToBinary(object value) => [];
+            public override object FromBinary(byte[] bytes, Type type) => new Viewed(1);
+        }
+        """)]
+    public void The_code_that_Akkas_serialization_calls_counts(string setup, string type)
+    {
+        var (one, other) = (With('1'), With('2'));
+
+        Assert.Null(one.WholeBuildReason);
+        Assert.NotEqual(one, other);
+
+        CodeHash With(char digit) => HashOf(
+            "Piggy", Setup, $"{Setup}.And(Akka.Serialization.{setup})", First, type.Replace('#', digit));
+    }
+
+    [Theory]
+    [InlineData("reads the mutable static field Own.Json", "JsonSerializer.Serialize(paid, Own.Json).Length",
+        "static class Own { public static readonly JsonSerializerOptions Json = new(); "
+        + "static void Start() => Json.IndentSize = #; }")]
+    [InlineData("reads the mutable static field Own.Json", "JsonSerializer.Serialize(paid, Own.Json).Length",
+        "static class Own { public static readonly JsonSerializerOptions Json = new(); "
+        + "static void Start() => Json.Converters.Insert(#, new MoneyConverter()); }")]
+    [InlineData(null, "JsonSerializer.Serialize(paid, Own.Json).Length",
+        "static class Own { public static readonly JsonSerializerOptions Json = new() { IndentSize = # }; }")]
+    [InlineData("Account.Extra uses reflection", "typeof(Own).GetFields()[0].Name[^1]",
+        "static class Own { public const int Role# = 0; }")]
+    [InlineData("Noted<T> may have any type argument", "$\"{paid}\".Length",
+        "record Noted<T>(T Value) : BankEvent; record Own { public override string ToString() => \"#\"; }")]
+    public void No_change_hides_behind_an_object_or_a_type_argument(string? reason, string extra, string type)
+    {
+        var (one, other) = (With('1'), With('2'));
+
+        Assert.NotEqual(one, other);
+        Assert.EndsWith(reason ?? "none", one.WholeBuildReason ?? "none", StringComparison.Ordinal);
+
+        CodeHash With(char digit) =>
+            HashOf("Account", Extra, $"Extra(Paid paid) => {extra}", First, type.Replace('#', digit));
+    }
+
+    [Fact]
+    public void Any_removed_class_counts_if_the_upcaster_takes_the_events_that_it_does_not_know()
+    {
+        string[] edit = ["throw old.Error", "null"];
+
+        Assert.NotEqual(
+            HashOf("Piggy", edit), HashOf("Piggy", [.. edit, "public sealed record Viewed(int Times);", ""]));
+    }
+
     [Fact]
     public void A_delegate_that_the_constructor_stores_counts_without_the_handlers_beside_it()
     {
@@ -159,6 +232,11 @@ public sealed class CodeHashTests
 
         Assert.Matches("cannot be read.*Library", release.HashOfAggregate("Account").WholeBuildReason);
     }
+
+    [Fact]
+    public void A_project_that_no_code_names_belongs_to_the_build() => Assert.Contains(
+        new ApplicationBuild([typeof(Sweep).Assembly], others: []).OwnAssemblies,
+        assembly => assembly.GetName().Name == "Shop");
 
     private static CodeHash HashOf(string aggregate, params string[] edits)
     {

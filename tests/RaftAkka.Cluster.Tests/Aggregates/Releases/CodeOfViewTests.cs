@@ -9,6 +9,10 @@ public sealed class CodeOfViewTests
     private const string Booking = "row.Total += paid.Amount";
     private const string Column = "model.Entity<Row>().Property(row => row.Code)";
 
+    private const string Services = "// The services.";
+    private const string First = "// The first type.";
+    private const string Writer = "public class RowWriter : IErasingViewHandler<Rows>\n{";
+
     private static readonly Lazy<CodeHash> Original = new(() => HashOf());
 
     [Theory]
@@ -44,6 +48,53 @@ public sealed class CodeOfViewTests
         static string Hiding(int shift) => $"var cipher = new Cipher({shift}); model.Entity<Row>()"
             + $".Property(row => row.Label).HasConversion(text => cipher.Hide(text), text => text); {Column}";
     }
+
+    [Fact]
+    public void A_handler_behind_an_interface_counts_as_its_only_class()
+    {
+        var original = OfInterface();
+
+        Assert.Null(original.WholeBuildReason);
+        Assert.NotEqual(original, OfInterface(Booking, "row.Total += 2 * paid.Amount"));
+        Assert.Equal(original, OfInterface("37 * amount", "38 * amount"));
+
+        static CodeHash OfInterface(params string[] edits)
+        {
+            using var release = CompiledRelease.OfBank(
+            [
+                Writer, "public interface IWriter : IViewHandler<Rows>; public class RowWriter : IWriter {",
+                Services, "services.AddScoped<IWriter, RowWriter>();", .. edits,
+            ]);
+            return release.HashOfView("Rows", "IWriter");
+        }
+    }
+
+    [Fact]
+    public void The_registration_that_chooses_among_several_handlers_counts()
+    {
+        Assert.NotEqual(Choosing("RowWriter"), Choosing("Idle"));
+        Assert.Matches("RowWriter is registered", Choosing("Idle").WholeBuildReason);
+
+        static CodeHash Choosing(string chosen) => HashOf(
+            First,
+            "public class Idle : RowWriter, IViewHandler<Rows> { Task IViewHandler<Rows>.HandleAsync("
+            + "EventEnvelope envelope, Rows rows, CancellationToken token) => Task.CompletedTask; }",
+            Services, $"services.AddScoped<RowWriter, {chosen}>();");
+    }
+
+    [Fact]
+    public void The_factory_that_sets_a_handlers_property_counts()
+    {
+        Assert.NotEqual(Scaling(by: 2), Scaling(by: 3));
+
+        static CodeHash Scaling(int by) => HashOf(
+            Writer, $"{Writer} public int Scale {{ get; init; }}", Booking, $"{Booking} * Scale",
+            Services, $"services.AddScoped(_ => new RowWriter {{ Scale = {by} }});");
+    }
+
+    [Fact]
+    public void A_registration_alone_changes_nothing() =>
+        Assert.Equal(Original.Value, HashOf(Services, "services.AddScoped<RowWriter>();"));
 
     [Fact]
     public void A_view_that_stores_any_event_depends_on_the_whole_build_unless_it_lists_its_events()

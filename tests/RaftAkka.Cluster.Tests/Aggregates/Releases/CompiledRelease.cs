@@ -37,7 +37,9 @@ internal sealed class CompiledRelease : IDisposable
         global using Microsoft.Extensions.Logging;
         """;
 
-    private static readonly string[] Prefixes = ["System", "Microsoft.", "Akka", "RaftAkka", "netstandard"];
+    private static readonly string[] Prefixes =
+        ["System", "Microsoft.", "Akka", "RaftAkka", "netstandard", "Newtonsoft"];
+
     private static readonly ConcurrentDictionary<string, byte[]> Libraries = new();
 
     private static readonly MetadataReference[] Platform =
@@ -51,6 +53,7 @@ internal sealed class CompiledRelease : IDisposable
     private readonly AssemblyLoadContext _process = new("release");
     private readonly Dictionary<string, string> _edits;
     private readonly HashSet<string> _made = [];
+    private readonly ServiceCollection _services = [];
     private readonly Assembly _program;
     private readonly Config _journal = Config.Empty;
     private readonly ExtendedActorSystem _system;
@@ -78,6 +81,7 @@ internal sealed class CompiledRelease : IDisposable
             _program = Load(Compile("Bank", [Read("Bank")], libraries));
             var program = Find("Program");
             setup = (ActorSystemSetup)program.GetMethod("Setup")!.Invoke(null, null)!;
+            program.GetMethod("AddTo")!.Invoke(null, [_services]);
             _journal = (string)program.GetField("Journal")!.GetRawConstantValue()!;
         }
 
@@ -109,15 +113,15 @@ internal sealed class CompiledRelease : IDisposable
         var reading = new ReadingCode(new Payloads(_system, null), _journal, _program);
         return (CodeHash)new Func<Type, ViewOptions, ReadingCode, CodeHash>(HashOf<DbContext>).Method
             .GetGenericMethodDefinition().MakeGenericMethod(Find(context))
-            .Invoke(null, [Find(handler), options, reading])!;
+            .Invoke(this, [Find(handler), options, reading])!;
     }
 
     public void Dispose() => _system.Dispose();
 
-    private static CodeHash HashOf<TContext>(Type handler, ViewOptions options, ReadingCode reading)
+    private CodeHash HashOf<TContext>(Type handler, ViewOptions options, ReadingCode reading)
         where TContext : DbContext
     {
-        var contexts = new ViewContexts<TContext>(new ServiceCollection().BuildServiceProvider());
+        var contexts = new ViewContexts<TContext>(_services.BuildServiceProvider());
         Assert.Empty(contexts.Mistakes());
         return contexts.CodeOf(handler, options, reading);
     }
