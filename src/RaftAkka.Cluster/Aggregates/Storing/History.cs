@@ -20,6 +20,9 @@ internal sealed class UnusableHistoryException(string fact, string cure, Excepti
     /// nothing about the events, so it is no reason to keep an earlier release's snapshot.
     /// </summary>
     public bool IsOfConstructor { get; init; }
+
+    /// <summary>Whether the snapshot that a takeover has kept is unreadable. No event replaces it.</summary>
+    public bool IsOfKeptState { get; init; }
 }
 
 /// <summary>A state from which a replay continues.</summary>
@@ -118,7 +121,10 @@ internal sealed class History
             throw new UnusableHistoryException(
                 $"It keeps the state of snapshot {snapshot.SequenceNr}, and cannot read it: "
                 + Outcome.ReasonOf(e),
-                "Deploy a state that reads it.", e);
+                "Deploy a state that reads it.", e)
+            {
+                IsOfKeptState = true,
+            };
         }
     }
 

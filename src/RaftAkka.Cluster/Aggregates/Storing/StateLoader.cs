@@ -221,9 +221,11 @@ internal sealed class StateLoader(StoringServices services)
         {
             return await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false);
         }
-        catch (UnusableHistoryException e) when (!e.IsOfConstructor && snapshot.Stamp.Code == CodeId.None)
+        catch (UnusableHistoryException e)
+            when (e.IsOfKeptState || (!e.IsOfConstructor && snapshot.Stamp.Code == CodeId.None))
         {
             // Without a hash, nothing proves that the snapshot is wrong, and earlier releases have served it.
+            // Without the kept state, it is all that remains of the beginning, as after a deletion.
             await services.Scheduler.Switch();
             if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value) throw;
 

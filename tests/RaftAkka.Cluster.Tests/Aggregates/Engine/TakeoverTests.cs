@@ -195,6 +195,34 @@ public sealed class TakeoverTests : CopyTest
     }
 
     [Fact]
+    public void Other_codes_snapshot_stands_for_a_kept_one_that_this_release_cannot_read()
+    {
+        LeaveGift();
+        Choose(SnapshotChoice.KeepSnapshot);
+        Array.ForEach(["c", "d", "e"], AddLater);
+        var kept = End(RawSnapshot.LoadAsync(Journal.Client, "cart-ann", 1, default))!;
+        Save(kept with { SerializerId = 999 });
+
+        Assert.Equal(["gift", "a", "b", "c"], After<LoudCart>().Take(4));
+        Assert.Matches("keeps snapshot .* keeps the state of snapshot 1, and cannot read it", Problem);
+
+        Save(kept);
+        Assert.Equal(["gift", "a", "B", "C", "D", "E"], After<LoudCart>());
+    }
+
+    [Fact]
+    public void A_kept_snapshot_does_not_excuse_later_events_that_this_release_cannot_apply()
+    {
+        LeaveGift();
+        Choose(SnapshotChoice.KeepSnapshot);
+        Array.ForEach(["poison", "d", "e"], AddLater);
+
+        Start<LoudCart>();
+
+        Fails(Ask(new GetItems()), Faulted, "event 3 has thrown NotSupportedException");
+    }
+
+    [Fact]
     public void A_kept_snapshot_that_a_later_state_cannot_read_fails_the_load()
     {
         ActorStores("a");
@@ -355,11 +383,10 @@ public sealed class TakeoverTests : CopyTest
         AddEach(item);
     }
 
-    /// <summary>The items after a deploy, once its replay in the background has ended.</summary>
+    /// <summary>The items after a deploy.</summary>
     private ImmutableList<string> After<TCart>()
     {
         Start<TCart>();
-        ItemsOf();
         return ItemsOf();
     }
 
