@@ -76,7 +76,8 @@ internal sealed class EarlierQuery(
         if (HistoryFailures.OfVersion(version, history.Highest) is { } unknown) return unknown;
 
         ticket.OnCaller();
-        await ticket.WaitAsync(weight: services.Storing.IsShort(version) ? 0 : 1).ConfigureAwait(false);
+        await ticket.WaitAsync(weight: services.Storing.IsShort(version) ? 0 : 1, events: version)
+            .ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
 
         // An erase or a restore also explains any failure of the replay.

@@ -3,13 +3,13 @@ using RaftAkka.Cluster.Aggregates.Requests;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Limits the loads that run at one instance, because one command can wake thousands of large states. Loads
-/// wait in four queues that are served in rotation: short and long ones, each with and without a caller. So
-/// a backlog of messages or of long histories does not hold up the other kinds, unless memory is short.
-/// Thread-safe.
+/// Limits the loads that run at one instance, because one command can wake thousands of large states. Short
+/// loads have one lane, and long ones have a lane for each power of ten of their events. The lanes are served
+/// in rotation, and each has a share of the limit. So a load never waits for a much longer one, and none
+/// starves, unless memory is short. Thread-safe.
 /// </summary>
 /// <param name="scheduler">Continues the loads that have waited.</param>
-/// <param name="loadsMax">The most that run at once. A quarter of them may be long.</param>
+/// <param name="loadsMax">The most that run at once. The long ones share a quarter of that.</param>
 /// <param name="isShortOfMemory">While it returns true, only one load runs. It must return at once.</param>
 internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bool> isShortOfMemory)
 {
@@ -24,16 +24,13 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     // A snapshot's bytes, their copy and the state together take several times its size.
     private const long SnapshotBytesPerWeight = 8 << 20;
 
-    // About a megabyte of events. After so many pages, a long load lets the waiting ones run.
-    private const int PagesPerTurn = 16;
+    // That of the short loads, and one for each digit of a count.
+    private const int LaneCount = 1 + 19;
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<Ticket>[] _queues = [[], [], [], []];
+    private readonly Lane[] _lanes = [.. Enumerable.Range(0, LaneCount).Select(_ => new Lane())];
     private readonly LinkedList<Ticket> _running = [];
-    private int _weightOfRunning;
-    private int _paused;
-    private int _nextQueue;
-    private int _nextLongQueue = 2;
+    private int _nextLane;
 
     /// <summary>Whether a load runs. None waits otherwise.</summary>
     public bool HasLoads
@@ -47,9 +44,6 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     public bool IsShortOfMemory => isShortOfMemory();
 
     private TimeSpan Now => scheduler.Now;
-
-    // The two queues of long loads alternate strictly, so that light loads cannot keep a heavy one waiting.
-    private int LongQueueInTurn => _queues[_nextLongQueue].Count > 0 ? _nextLongQueue : _nextLongQueue ^ 1;
 
     /// <summary>The limit for a heap of at most so many bytes.</summary>
     public static int LoadsMaxFor(long heapBytes) => (int)Math.Clamp(heapBytes / HeapBytesPerLoad, 8, 256);
@@ -69,66 +63,84 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         }
     }
 
-    private LinkedList<Ticket> QueueOf(Ticket load) =>
-        _queues[(load.Weight > 0 ? 2 : 0) + (load.HasCaller ? 1 : 0)];
+    private Lane LaneOf(int weight, long events) =>
+        _lanes[weight == 0 ? 0 : 1 + (int)Math.Log10(Math.Max(events, 1))];
 
-    private bool HasRoomFor(int weight) => _weightOfRunning == 0 || _weightOfRunning + weight <= loadsMax / 4;
+    // A lane that has filled the whole quarter keeps its loads when others arrive, but starts no further one.
+    private bool HasRoomFor(Lane lane, int weight)
+    {
+        if (lane.Weight == 0) return true;
+
+        var others = _lanes.Skip(1).Count(other => other != lane && (other.Weight > 0 || other.HasWaiting));
+        return lane.Weight + weight <= loadsMax / 4 / (1 + others);
+    }
 
     private void Remove(Ticket load)
     {
-        if (load.Node.List == _running) _weightOfRunning -= load.Weight;
-        if (load.IsPaused) _paused--;
-        load.IsPaused = false;
+        if (load.Node.List == _running) load.Lane.Weight -= load.Weight;
         load.Node.List?.Remove(load.Node);
-    }
-
-    // Each paused load keeps its state in memory, so there are no more of them than may run.
-    private bool TryPause(Ticket load)
-    {
-        if (_paused >= loadsMax || _queues[2].Count + _queues[3].Count == 0) return false;
-
-        Remove(load);
-        QueueOf(load).AddLast(load.Node);
-        _paused++;
-        return load.IsPaused = true;
     }
 
     private void StartWaitingLoads()
     {
-        while (_running.Count < loadsMax && FindNextQueue() is { } next)
+        while (_running.Count < loadsMax && FindNextLane() is { } next)
         {
             if (isShortOfMemory() && _running.Count > 0) return;
 
-            var load = _queues[next].First!.Value;
-            _nextQueue = next + 1;
-            if (load.Weight > 0) _nextLongQueue = next ^ 1;
-            Remove(load);
+            var load = _lanes[next].TakeNext();
+            _nextLane = next + 1;
             _running.AddLast(load.Node);
-            _weightOfRunning += load.Weight;
+            load.Lane.Weight += load.Weight;
             load.LastProgress = Now;
             if (load.Start is { } start) scheduler.Post(start.SetResult);
         }
     }
 
-    private int? FindNextQueue()
+    private int? FindNextLane()
     {
-        for (var step = 0; step < _queues.Length; step++)
+        for (var step = 0; step < LaneCount; step++)
         {
-            var at = (_nextQueue + step) % _queues.Length;
-            if (_queues[at].First?.Value is not { } first) continue;
-            if (first.Weight == 0 || (at == LongQueueInTurn && HasRoomFor(first.Weight))) return at;
+            var at = (_nextLane + step) % LaneCount;
+            if (_lanes[at].Next is { } first && HasRoomFor(_lanes[at], first.Weight)) return at;
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Loads of about one length. Those with and without a caller alternate strictly, so a backlog of
+    /// messages holds up no call, and light loads cannot keep a heavy one waiting.
+    /// </summary>
+    public sealed class Lane
+    {
+        private readonly LinkedList<Ticket> _withCaller = [], _withoutCaller = [];
+        private bool _prefersCaller;
+
+        /// <summary>That of its loads that run.</summary>
+        public int Weight { get; set; }
+
+        public bool HasWaiting => Next is not null;
+
+        public Ticket? Next => (QueueFor(_prefersCaller).First ?? QueueFor(!_prefersCaller).First)?.Value;
+
+        public LinkedList<Ticket> QueueFor(bool hasCaller) => hasCaller ? _withCaller : _withoutCaller;
+
+        public Ticket TakeNext()
+        {
+            var load = Next!;
+            QueueFor(load.HasCaller).RemoveFirst();
+            _prefersCaller = !load.HasCaller;
+            return load;
+        }
     }
 
     /// <summary>One load, which waits in a queue or runs. Dispose it when the load has ended.</summary>
     public sealed class Ticket : IDisposable
     {
         private readonly LoadLimiter _limiter;
-        private int _pages;
 
-        public Ticket(LoadLimiter limiter) => (_limiter, Node) = (limiter, new(this));
+        public Ticket(LoadLimiter limiter) =>
+            (_limiter, Node, Lane) = (limiter, new(this), limiter._lanes[0]);
 
         public LinkedListNode<Ticket> Node { get; }
 
@@ -139,36 +151,37 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
         public TimeSpan LastProgress { get; set; }
 
-        /// <summary>Whether it has begun its replay, and now waits behind other loads.</summary>
-        public bool IsPaused { get; set; }
+        public Lane Lane { get; private set; }
 
         /// <summary>Null unless the load has to wait.</summary>
         public TaskCompletionSource? Start { get; private set; }
 
         /// <summary>Ends when the load may run. A load that runs stops counting meanwhile.</summary>
         /// <param name="weight">0 until the load is known to be long.</param>
-        public Task WaitAsync(int weight)
+        /// <param name="events">The most that a long load applies.</param>
+        public Task WaitAsync(int weight, long events = 0)
         {
             lock (_limiter._gate)
             {
                 _limiter.Remove(this);
-                Weight = weight;
-                _limiter.QueueOf(this).AddLast(Node);
+                (Weight, Lane) = (weight, _limiter.LaneOf(weight, events));
+                Lane.QueueFor(HasCaller).AddLast(Node);
                 return AwaitStart();
             }
         }
 
         /// <summary>Lets a short load that runs continue as a long one, unless that has to wait.</summary>
-        public bool TryBecomeLong(int weight)
+        public bool TryBecomeLong(int weight, long events)
         {
             lock (_limiter._gate)
             {
                 // Otherwise a stream of light loads would keep a heavy one waiting.
-                if (_limiter._queues[2].Count + _limiter._queues[3].Count > 0) return false;
-                if (Node.List != _limiter._running || !_limiter.HasRoomFor(weight)) return false;
+                var lane = _limiter.LaneOf(weight, events);
+                if (lane.HasWaiting) return false;
+                if (Node.List != _limiter._running || !_limiter.HasRoomFor(lane, weight)) return false;
 
-                Weight = weight;
-                _limiter._weightOfRunning += weight;
+                (Weight, Lane) = (weight, lane);
+                lane.Weight += weight;
                 return true;
             }
         }
@@ -186,14 +199,13 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
                 if (Node.List is null || Node.List == _limiter._running) return;
 
                 Node.List.Remove(Node);
-                _limiter.QueueOf(this).AddLast(Node);
+                Lane.QueueFor(HasCaller).AddLast(Node);
             }
         }
 
         /// <summary>
         /// Await it after each page of events. States that began while memory was plentiful can fill the heap
-        /// as they grow. So while it is short, only the oldest load continues. Otherwise very long
-        /// histories take turns with the waiting loads.
+        /// as they grow. So while it is short, only the oldest load continues.
         /// </summary>
         public Task ContinueAsync()
         {
@@ -201,14 +213,10 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
             {
                 LastProgress = _limiter.Now;
                 if (Weight == 0 || Node.List != _limiter._running) return Task.CompletedTask;
-                if (!_limiter.IsShortOfMemory)
-                    return ++_pages % PagesPerTurn == 0 && _limiter.TryPause(this)
-                        ? AwaitStart()
-                        : Task.CompletedTask;
-                if (Node.Previous is null) return Task.CompletedTask;
+                if (!_limiter.IsShortOfMemory || Node.Previous is null) return Task.CompletedTask;
 
                 _limiter.Remove(this);
-                _limiter.QueueOf(this).AddFirst(Node);
+                Lane.QueueFor(HasCaller).AddFirst(Node);
                 return AwaitStart();
             }
         }

@@ -29,7 +29,7 @@ internal sealed class StateLoader(StoringServices services)
 
             using (ticket)
             {
-                var found = await FindSnapshotAsync(history, ticket).ConfigureAwait(false);
+                var found = await FindSnapshotAsync(history, ticket, isCopy: false).ConfigureAwait(false);
                 state = await ComputeAsync(history, found, earlier).ConfigureAwait(false);
             }
         }
@@ -63,7 +63,7 @@ internal sealed class StateLoader(StoringServices services)
 
         using (ticket)
         {
-            var found = await FindSnapshotAsync(history, ticket).ConfigureAwait(false);
+            var found = await FindSnapshotAsync(history, ticket, isCopy: true).ConfigureAwait(false);
             if (await FindStartAsync(found).ConfigureAwait(false) is not var (start, after)
                 || after > history.Highest)
                 return null;
@@ -155,22 +155,31 @@ internal sealed class StateLoader(StoringServices services)
 
     // Only the first answer shows whether a load is long. Thousands of long ones may wait, so such a load
     // drops that answer before it waits again.
-    private async Task<FoundSnapshot> FindSnapshotAsync(History history, LoadLimiter.Ticket ticket)
+    private async Task<FoundSnapshot> FindSnapshotAsync(
+        History history, LoadLimiter.Ticket ticket, bool isCopy)
     {
-        var weight = 0;
+        var (weight, events) = (0, 0L);
         await ticket.WaitAsync(weight).ConfigureAwait(false);
         if (await TryFindAsync().ConfigureAwait(false) is { } first) return first;
 
-        await ticket.WaitAsync(weight).ConfigureAwait(false);
+        await ticket.WaitAsync(weight, events).ConfigureAwait(false);
         return await history.FindSnapshotAsync().ConfigureAwait(false);
 
+        // The stamp of a snapshot with chunks is not in this answer, so all events may be needed.
         async Task<FoundSnapshot?> TryFindAsync()
         {
             var found = await history.FindSnapshotAsync().ConfigureAwait(false);
-            var isWhole = found.Events?.Reached >= history.Highest
-                && (found.Header is null || SnapshotStamp.Of(found.LastBytes.Span) == services.Stamp);
-            weight = LoadLimiter.WeightOfLongLoad((found.Header?.Chunks ?? 0) * JournalLimits.ChunkBytesMax);
-            return isWhole || ticket.TryBecomeLong(weight) ? found : null;
+            var header = found.Header ?? default;
+            var isOwn = found.Header is { Chunks: 0 }
+                && SnapshotStamp.Of(found.LastBytes.Span) == services.Stamp;
+            if (isCopy && !isOwn && header.Chunks == 0 && !services.IsShort(history.Highest))
+                return found;   // A copy gives up at once.
+
+            var serves = isOwn || found.Header is null || (!isCopy && found.Events?.DeletedTo > 0);
+            events = history.Highest - (serves ? header.SequenceNr : 0);
+            weight = LoadLimiter.WeightOfLongLoad(header.Chunks * JournalLimits.ChunkBytesMax);
+            var isWhole = serves && found.Events?.Reached >= history.Highest;
+            return isWhole || ticket.TryBecomeLong(weight, events) ? found : null;
         }
     }
 

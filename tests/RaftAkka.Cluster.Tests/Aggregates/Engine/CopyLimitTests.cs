@@ -109,6 +109,18 @@ public sealed class CopyLimitTests : CopyTest
     }
 
     [Fact]
+    public void A_copy_that_would_need_a_long_replay_gives_up_without_waiting_for_other_replays()
+    {
+        AddEach("a", "b", "c");
+        StartReader<LoudCart>();
+        Local.Services.Storing.ShortHistoryMax = 2;
+        using var replay = new LoadLimiter.Ticket(Local.Services.Instance.Loads);
+        replay.WaitAsync(weight: VirtualInstance.LoadsMax);
+
+        FromHome();
+    }
+
+    [Fact]
     public void Loads_whose_queries_have_gone_home_do_not_pile_up_in_the_limiter()
     {
         var ids = Enumerable.Range(0, 300).Select(number => $"c{number}").ToList();

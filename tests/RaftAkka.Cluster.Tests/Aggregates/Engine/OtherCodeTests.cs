@@ -65,33 +65,37 @@ public sealed class OtherCodeTests : CartTest
         Assert.Equal(nameof(ReadIdStatus), RequestsOf(() => Assert.Equal(Loud, ItemsOf())));
     }
 
-    [Fact]
-    public void Long_replays_take_turns_with_the_replay_of_another_id()
+    [Theory]
+    [InlineData(2), InlineData(3 * VirtualInstance.LoadsMax)]
+    public void Long_replays_hold_up_no_shorter_one_and_all_end(int count)
     {
-        // Two long loads run at once, and each of these events fills a page.
-        string[] heavy = ["ann", "bob"];
-        foreach (var id in heavy)
-            for (var write = 0; write < 4; write++) End(Send(new Spill(10, ItemLength: 70_000), id: id));
+        var ids = Enumerable.Range(0, count).Select(number => $"long{number}").ToList();
+        ids.ForEach(id => End(Send(new Spill(Events: 100, ItemLength: 2_000), id: id)));
         End(Send(new Spill(Events: 5, ItemLength: 1), id: "cy"));
         Start<LoudCart>();
-        Link.BeforeEach = request => request is ReadPage ? SlowAsync() : Task.CompletedTask;
-        var slow = Array.ConvertAll(heavy, id => Ask(new GetFirstLetter(), id));
-        Pass(seconds: 0.1);
+        var held = HoldPagesOf("cart-long"u8.ToArray());
+        var slow = ids.ConvertAll(id => Ask(new GetFirstLetter(), id));
+        Pass(seconds: 0);
 
-        var quick = Ask(new GetFirstLetter(), "cy");
-        Pass(seconds: 2);
+        Assert.Equal("X", End(Ask(new GetFirstLetter(), "cy")));
 
-        Assert.Equal("X", End(quick));
         Assert.DoesNotContain(slow, call => call.IsCompleted);
-        Pass(seconds: 3);
+        while (held.TryDequeue(out var page)) Do(page.SetResult);
         Assert.All(slow, call => Assert.Equal("X", End(call)));
+    }
 
-        Task SlowAsync()
-        {
-            var elapsed = new TaskCompletionSource();
-            Clock.CreateTimer(_ => elapsed.SetResult(), null, Seconds(0.1), period: default);
-            return elapsed.Task;
-        }
+    [Fact]
+    public void A_backlog_of_shorter_replays_does_not_starve_a_long_one()
+    {
+        var ids = Enumerable.Range(0, VirtualInstance.LoadsMax).Select(number => $"short{number}").ToList();
+        ids.ForEach(id => End(Send(new Spill(Events: 5, ItemLength: 1), id: id)));
+        End(Send(new Spill(Events: 100, ItemLength: 15_000)));
+        Start<LoudCart>();
+        HoldPagesOf("cart-short"u8.ToArray());
+        ids.ForEach(id => Ask(new GetFirstLetter(), id));
+        Pass(seconds: 0);
+
+        Assert.Equal("X", End(Ask(new GetFirstLetter())));
     }
 
     [Fact]
@@ -237,6 +241,19 @@ public sealed class OtherCodeTests : CartTest
         Assert.All(
             ["018180808050E9A48080F0FFFFFF7F", "018180808050E924", "018180808050FBFFFFFFFFFFFFFFFF01"],
             old => Assert.Equal(CodeId.None, SnapshotStamp.Of(Convert.FromHexString(old)).Code));
+    }
+
+    private Queue<TaskCompletionSource> HoldPagesOf(byte[] prefix)
+    {
+        var held = new Queue<TaskCompletionSource>();
+        Link.BeforeEach = request =>
+        {
+            if (request is not ReadPage || !request.Scope.Span.StartsWith(prefix)) return Task.CompletedTask;
+
+            held.Enqueue(new TaskCompletionSource());
+            return held.Last().Task;
+        };
+        return held;
     }
 
     private FoundSnapshot FindNewest() =>
