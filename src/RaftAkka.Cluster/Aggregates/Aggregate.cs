@@ -2,6 +2,7 @@ using System.Collections;
 using System.Diagnostics.Contracts;
 using System.Runtime.CompilerServices;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
@@ -265,6 +266,17 @@ public abstract class Aggregate<TState> : Aggregate
         [Pure]
         public Changes CancelReminder(string name) =>
             With(new ReminderStep(message: null, self => ReminderChange.Cancel(self, name)));
+
+        /// <summary>
+        /// Gives all events, messages and reminders of the decision these headers, in place of those of its
+        /// command or message. <see cref="EventHeaders.Empty"/> clears them. The chain's last call counts.
+        /// </summary>
+        [Pure]
+        public Changes WithHeaders(EventHeaders headers)
+        {
+            ArgumentNullException.ThrowIfNull(headers);
+            return With(new HeadersStep(headers));
+        }
 
         /// <summary>Ends the chain with an answer. The caller gets it once all is stored.</summary>
         /// <param name="answer">Computes it from the state after the events.</param>

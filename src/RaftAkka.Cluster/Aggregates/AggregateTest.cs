@@ -1,12 +1,14 @@
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Headers;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>
-/// Runs an aggregate's handlers in a unit test, without an actor system. It serializes nothing and keeps no
-/// idempotency keys. A handler's exception reaches the test as it is, and changes nothing.
+/// Runs an aggregate's handlers in a unit test, without an actor system. It checks each decision as
+/// production does, but serializes nothing and keeps no idempotency keys. The exception of a handler or of a
+/// check reaches the test as it is, and changes nothing.
 /// </summary>
 /// <typeparam name="TState">The aggregate's state.</typeparam>
 public sealed class AggregateTest<TState>
@@ -59,6 +61,9 @@ public sealed class AggregateTest<TState>
     /// <summary>What the last command or message has sent, each with the id of its recipient.</summary>
     public IReadOnlyList<(string To, object Message)> Messages { get; private set; } = [];
 
+    /// <summary>The headers of the last decision's events, messages and reminders.</summary>
+    public EventHeaders StoredHeaders { get; private set; } = EventHeaders.Empty;
+
     /// <summary>All pending reminders, by name.</summary>
     public IReadOnlyDictionary<string, (object Message, DateTimeOffset Due)> Reminders => _reminders;
 
@@ -93,6 +98,13 @@ public sealed class AggregateTest<TState>
     /// </summary>
     public Task DeliverAsync(object message) => DecideAsync(InputKind.Message, message);
 
+    /// <summary>Delivers a message whose handler reads <see cref="HandlerContext.SenderId"/>.</summary>
+    public Task DeliverAsync(object message, string senderId)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(senderId);
+        return DecideAsync(InputKind.Message, message, sender: senderId);
+    }
+
     /// <summary>Delivers a pending reminder. If it is not due yet, <see cref="Now"/> moves there.</summary>
     /// <exception cref="KeyNotFoundException">No reminder with that name is pending.</exception>
     public Task FireReminderAsync(string name)
@@ -103,18 +115,26 @@ public sealed class AggregateTest<TState>
         return DecideAsync(InputKind.Message, reminder.Message, name);
     }
 
-    private static string IdOf(SendStep send) => send is SendToRecipientStep { Recipient: var other }
-        ? other.EntityId ?? other.Name
-        : ((SendToAggregateStep)send).Id;
+    private static Recipient RecipientOf(SendStep send)
+    {
+        if (send is not SendToAggregateStep typed) return ((SendToRecipientStep)send).Recipient;
+
+        AggregateType.RequireValidId(typed.Id);
+        var (kind, message) = (InputKind.Message, send.Message.GetType());
+        return HandlerSamples.Of(typed.Aggregate)?.All.ContainsKey((kind, message)) is false
+            ? throw new ArgumentException(Handlers.DescribeMissing(typed.Aggregate, kind, message))
+            : Recipient.Entity("test", typed.Id);
+    }
 
     private TState After(IEnumerable<object> events) =>
         (TState)events.Aggregate((object)State, _create().Fold);
 
     // As in production, a run after an exception gets the same key again.
-    private ValueTask<List<Step>> RunAsync(InputKind kind, object input, EventHeaders headers)
+    private ValueTask<List<Step>> RunAsync(
+        InputKind kind, object input, EventHeaders headers, string? sender = null)
     {
         ArgumentNullException.ThrowIfNull(input);
-        var given = new GivenInput($"{_self.EntityId}-{_decisions + 1}", headers);
+        var given = new GivenInput($"{_self.EntityId}-{_decisions + 1}", headers, sender);
         var context = new HandlerContext(_self.EntityId!, Version, Now, given, CancellationToken.None)
         {
             Attempt = kind == InputKind.Message
@@ -124,39 +144,47 @@ public sealed class AggregateTest<TState>
         return _create().Handlers.RunAsync(kind, State, input, context);
     }
 
-    private async Task<object?> DecideAsync(InputKind kind, object input, string? fired = null)
+    private async Task<object?> DecideAsync(
+        InputKind kind, object input, string? fired = null, string? sender = null)
     {
-        (Events, Messages) = ([], []);
+        (Events, Messages, StoredHeaders) = ([], [], EventHeaders.Empty);
         var headers = fired is null ? Headers : _headersOfReminders[fired];
-        var steps = await RunAsync(kind, input, headers).ConfigureAwait(false);
+        var inherited = HeaderCodec.Encode(headers);
+        var steps = await RunAsync(kind, input, headers, sender).ConfigureAwait(false);
+        var plan = new DecisionPlan(steps, new(_self, _self.EntityId!, _decisions + 1, Now), RecipientOf);
+        var after = plan.Refusal is null ? After(plan.Events) : State;
+        var answer = plan.Answer?.From(after, Version + plan.Events.Count);
+
         _decisions++;
         _runsOfUnhandled.Remove(input);
-        if (steps is [RefuseStep refusal])
-            throw new AggregateCallException(refusal.Code, refusal.Reason);
+        if (plan.Refusal is { } refusal) throw new AggregateCallException(refusal.Code, refusal.Reason);
 
-        var events = steps.OfType<StoreStep>().SelectMany(store => store.Events).ToList();
-        var after = After(events);
-        var answer = steps is [.., AnswerStep last] ? last.From(after, Version + events.Count) : null;
-        var changes = steps.OfType<ReminderStep>().Select(step => step.For(_self)).ToList();
-
-        (State, Events) = (after, events);
-        Version += events.Count;
-        Messages = [.. steps.OfType<SendStep>().Select(send => (IdOf(send), send.Message))];
+        (State, Events, StoredHeaders) = (after, plan.Events, HeaderCodec.Decode(plan.Headers ?? inherited));
+        Version += plan.Events.Count;
         if (fired is not null) _reminders.Remove(fired);
-        foreach (var change in changes)
-        {
-            _headersOfReminders[change.Key] = headers;
-            if (change.Message is null) _reminders.Remove(change.Key);
-            else _reminders[change.Key] = (change.Message, change.Due ?? Now + change.Delay);
-        }
-
+        Apply(plan.Changes);
         return answer;
     }
 
-    private sealed class GivenInput(string key, EventHeaders headers) : IHandlerInput
+    private void Apply(List<ReminderChange> changes)
+    {
+        var byKind = changes.ToLookup(change => MessageKeys.IsMessage(change.Key));
+        Messages =
+            [.. byKind[true].Select(one => (one.Recipient.EntityId ?? one.Recipient.Name, one.Message!))];
+        foreach (var change in byKind[false])
+        {
+            _headersOfReminders[change.Key] = StoredHeaders;
+            if (change.Message is null) _reminders.Remove(change.Key);
+            else _reminders[change.Key] = (change.Message, change.Due ?? Now + change.Delay);
+        }
+    }
+
+    private sealed class GivenInput(string key, EventHeaders headers, string? sender) : IHandlerInput
     {
         public string MakeKey() => key;
 
         public EventHeaders ReadHeaders() => headers;
+
+        public string? FindSender() => sender;
     }
 }

@@ -80,11 +80,17 @@ internal sealed class AggregateType
 
     public AggregateNaming Naming { get; }
 
-    /// <exception cref="ArgumentException">No aggregate of this class can have the id.</exception>
-    public void RequireId(string id)
+    /// <exception cref="ArgumentException">No aggregate can have the id.</exception>
+    public static void RequireValidId(string id)
     {
         if (Packer.Name(id, "id", IdBytesMax) is [])
             throw new ArgumentException("The id is empty. Give it a text.");
+    }
+
+    /// <exception cref="ArgumentException">No aggregate of this class can have the id.</exception>
+    public void RequireId(string id)
+    {
+        RequireValidId(id);
         if (Naming.FindLongerPrefix(id) is { } longer)
             throw new ArgumentException(
                 $"Its persistence id \"{MessageText.Line(PersistenceIdOf(id))}\" belongs to the class of "

@@ -8,6 +8,8 @@ internal interface IHandlerInput
     string MakeKey();
 
     EventHeaders ReadHeaders();
+
+    string? FindSender();
 }
 
 /// <summary>What a handler knows besides the state and its command or message.</summary>
@@ -30,9 +32,16 @@ public sealed class HandlerContext
 
     /// <summary>
     /// The headers of the command, or of the decision that has sent the message or scheduled the reminder.
-    /// The handler's events and messages get them, too. They are empty for a query.
+    /// The handler's events and messages get them, too, unless it calls <c>WithHeaders</c>. They are empty
+    /// for a query.
     /// </summary>
     public EventHeaders Headers => field ??= _input.ReadHeaders();
+
+    /// <summary>
+    /// The id of the aggregate that has sent the message; null for a command, a query and a reminder. If this
+    /// instance lacks the sender's class, it is the sender's whole persistence id.
+    /// </summary>
+    public string? SenderId => field ??= _input.FindSender();
 
     /// <summary>
     /// This instance's time in UTC when the handler began. For a reminder, it is at least the due time, even

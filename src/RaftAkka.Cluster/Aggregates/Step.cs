@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Headers;
 
 namespace RaftAkka.Cluster.Aggregates;
 
@@ -42,6 +43,11 @@ internal sealed class ReminderStep(object? message, Func<Recipient, ReminderChan
     public object? Message => message;
 
     public ReminderChange For(Recipient self) => change(self);
+}
+
+internal sealed class HeadersStep(EventHeaders headers) : Step("WithHeaders")
+{
+    public EventHeaders Headers => headers;
 }
 
 internal sealed class AnswerStep(Func<object, long, object?> answer) : Step("Answer")

@@ -21,6 +21,14 @@ internal sealed class ReminderEdits(
         return change.Target;
     }
 
+    /// <summary>Checks all of a change but its message.</summary>
+    /// <exception cref="ArgumentException">A name or a time is invalid.</exception>
+    public static void RequireValid(ReminderChange change, DateTimeOffset now)
+    {
+        TargetOf(change);
+        RequireTimes(change, now);
+    }
+
     /// <summary>Serializes each message before it takes the next change, and stops at the limits.</summary>
     public byte[] Encode(IEnumerable<ReminderChange> changes)
     {
@@ -48,13 +56,27 @@ internal sealed class ReminderEdits(
         $"Too many reminders: the first {count} changes exceed the limit of one call, which is "
         + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
 
-    private ReminderEdit ScheduleOf(ReminderChange change, byte[] message)
+    private static void RequireTimes(ReminderChange change, DateTimeOffset now)
     {
-        var target = change.Target;
-        var now = store.Now;
         Require(change.Due, DateTimeOffset.UnixEpoch, now + Century, "due", "1970 to 100 years ahead");
         Require(change.Delay, TimeSpan.Zero, Century, "delay", "0 to 100 years");
         Require(change.Interval, TimeSpan.FromMilliseconds(1), Century, "interval", "1 ms to 100 years");
+
+        void Require<T>(T? value, T min, T max, string name, string range)
+            where T : struct, IComparable<T>
+        {
+            if (value is { } given && (given.CompareTo(min) < 0 || given.CompareTo(max) > 0))
+                throw new ArgumentOutOfRangeException(
+                    name, given,
+                    $"A time of {ReminderText.Of(change.Target)} is out of range: expected {range}. Nothing "
+                    + "was stored.");
+        }
+    }
+
+    private ReminderEdit ScheduleOf(ReminderChange change, byte[] message)
+    {
+        var target = change.Target;
+        RequireTimes(change, store.Now);
         var due = DueTime.Of(change, store);
         var reminder = target with
         {
@@ -70,14 +92,6 @@ internal sealed class ReminderEdits(
             : ReminderAction.ScheduleKnownUnlessExists;
         return new ReminderEdit(
             recipients.Has(target.Queue) ? known : change.Action, reminder, due.Delay, settings.MaxPending);
-
-        void Require<T>(T? value, T min, T max, string name, string range)
-            where T : struct, IComparable<T>
-        {
-            if (value is { } given && (given.CompareTo(min) < 0 || given.CompareTo(max) > 0))
-                throw new ArgumentOutOfRangeException(name, given, $"A time of {ReminderText.Of(target)} is "
-                    + $"out of range: expected {range}. Nothing was stored.");
-        }
     }
 
     // A node without the region and a proxy cannot know the route. The region's nodes try it in any case.

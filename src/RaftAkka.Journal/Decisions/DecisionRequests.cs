@@ -29,6 +29,19 @@ internal sealed record StoreDecisionsWithHeaders : StoreDecisions
     }
 }
 
+/// <summary>
+/// A write that only the copies of its headers make larger than <see cref="JournalLimits.WriteBytesMax"/>.
+/// Servers apply it as any other, but it travels as <see cref="RepeatedHeaders"/>, at feature level 7.
+/// </summary>
+internal sealed record StoreLargeDecision : StoreDecisions
+{
+    [SetsRequiredMembers]
+    public StoreLargeDecision(StoreDecisions write, byte[] headers)
+        : base(write) => Headers = headers;
+
+    public byte[] Headers { get; }
+}
+
 /// <summary>Raises the state to feature level 6, before an import stores headers.</summary>
 internal sealed record AdoptHeaders : JournalCommand;
 

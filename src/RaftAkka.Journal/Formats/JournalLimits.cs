@@ -35,6 +35,9 @@ internal static class JournalLimits
     /// <summary>The maximum size of the events of one command, with their tags and manifests.</summary>
     public const int WriteBytesMax = 2 * 1024 * 1024;
 
+    /// <summary>The maximum size of all copies of the headers in one decision of an aggregate.</summary>
+    public const int HeaderCopiesBytesMax = 32 * 1024 * 1024;
+
     /// <summary>The maximum number of events of one command. Those of an actor fill it sooner.</summary>
     public const int WriteEventsMax = 65_536;
 

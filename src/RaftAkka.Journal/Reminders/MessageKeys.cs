@@ -17,6 +17,12 @@ internal static class MessageKeys
 
     public static bool IsMessage(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
 
+    /// <summary>The persistence id of a message's sender; null for another reminder.</summary>
+    public static string? SenderOf(string key) =>
+        IsMessage(key) && key.LastIndexOf('/') is var end && end > Prefix.Length
+            ? Uri.UnescapeDataString(key[Prefix.Length..end])
+            : null;
+
     /// <summary>The same for all messages of one sender. For another reminder, its whole key.</summary>
     public static string PrefixOf(string key) => IsMessage(key) ? key[..(key.LastIndexOf('/') + 1)] : key;
 }

@@ -48,6 +48,7 @@ internal static class CommandCheck
     private static int DataBytesMax(JournalCommand command) => command switch
     {
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
+        StoreLargeDecision => RepeatedHeaders.PackedBytesMax,
         WriteEvents or ImportProjections or StoreDecisions or ImportKeys or ChangeCatalog =>
             JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,

@@ -10,15 +10,12 @@ internal static class DecisionFrames
 {
     public static RequestFrame? Encode(JournalRequest request) => request switch
     {
-        StoreDecisions write => new(FrameKind.StoreDecisions, Source.Id, write.Id)
+        StoreLargeDecision write => FrameOf(write) with
         {
-            Level = write is StoreDecisionsWithHeaders ? RequestFrame.LevelOfHeaders : default,
-            N1 = write.Revision,
-            N2 = write.Highest,
-            N3 = write.KnownOffset ?? 0,
-            N4 = write.Retention,
-            Data = write.Decisions,
+            Kind = FrameKind.StoreLargeDecision,
+            Data = RepeatedHeaders.Pack(write.Decisions.Span, write.Headers),
         },
+        StoreDecisions write => FrameOf(write),
         ReadOutcomes read => new(FrameKind.ReadOutcomes, Source.Id, read.Id) { Data = EncodeKeys(read.Keys) },
         ReadMessages read => new(FrameKind.ReadMessages, Source.Id, read.Prefix) { N1 = read.CountMax },
         ExportKeys export =>
@@ -34,6 +31,7 @@ internal static class DecisionFrames
         FrameKind.StoreDecisions when frame.Level == RequestFrame.LevelOfHeaders =>
             new StoreDecisionsWithHeaders(WriteOf(frame)),
         FrameKind.StoreDecisions => WriteOf(frame),
+        FrameKind.StoreLargeDecision => LargeWriteOf(frame),
         FrameKind.ReadOutcomes => new ReadOutcomes(frame.Name, DecodeKeys(frame.Data.Span)),
         FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
         FrameKind.ExportKeys => new ExportKeys(Owner: frame.N1, From: frame.Data),
@@ -68,6 +66,23 @@ internal static class DecisionFrames
                 + $"{JournalLimits.ReminderEditsMax} reminders");
     }
 
+    private static RequestFrame FrameOf(StoreDecisions write) =>
+        new(FrameKind.StoreDecisions, Source.Id, write.Id)
+        {
+            Level = write is StoreDecisionsWithHeaders ? RequestFrame.LevelOfHeaders : default,
+            N1 = write.Revision,
+            N2 = write.Highest,
+            N3 = write.KnownOffset ?? 0,
+            N4 = write.Retention,
+            Data = write.Decisions,
+        };
+
+    private static StoreLargeDecision LargeWriteOf(in RequestFrame frame)
+    {
+        var (decision, headers) = RepeatedHeaders.Unpack(frame.Data.Span);
+        return new(WriteOf(frame with { Data = decision }), headers);
+    }
+
     private static StoreDecisions WriteOf(in RequestFrame frame) =>
         new(frame.Name, frame.N1, frame.N2, frame.Data) { KnownOffset = frame.N3, Retention = frame.N4 };
 
@@ -78,6 +93,8 @@ internal static class DecisionFrames
             var next = EventFields.Read(ref events);
             if (next.SequenceNr - 1 != last)
                 throw new InvalidDataException($"sequence number {next.SequenceNr} follows {last}");
+            if (next.Whole.Length > JournalLimits.WriteBytesMax)
+                throw new InvalidDataException($"an event has {next.Whole.Length} bytes");
             next.CheckTags();
         }
 

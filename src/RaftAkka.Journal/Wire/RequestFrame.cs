@@ -81,6 +81,8 @@ internal enum FrameKind
     AdoptCatalog = 114,
     ChangeCatalog = 115,
     ReadCatalog = 116,
+
+    StoreLargeDecision = 126,
 }
 
 /// <summary>

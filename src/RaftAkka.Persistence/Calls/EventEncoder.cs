@@ -44,8 +44,12 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
 
             var start = to.Length;
             EventFields.Write(to, next.SequenceNr, tags.Written, content.Raw(payload).Written);
-            bytes += to.Length - start;
-            if (bytes > JournalLimits.WriteBytesMax) throw TooLarge(next, bytes);
+
+            // Headers count for the size of one event, but not for that of the write.
+            var size = to.Length - start;
+            bytes += size - EventContent.BytesAddedBy(headers);
+            if (Math.Max(bytes, size) is > JournalLimits.WriteBytesMax and var most)
+                throw TooLarge(next, most);
 
             payloads.RequireReadable(value, payload);
             if (value is not null)

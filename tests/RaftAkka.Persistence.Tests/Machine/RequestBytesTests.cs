@@ -138,6 +138,8 @@ public sealed class RequestBytesTests
         (new ListOverdue(DueBefore: 1, AttemptsMin: 2, Before: 3), "4A06 6E00 00 0102030000"),
         (new StoreDecisionsWithHeaders(new StoreDecisions(N, 1, 2, Data) { KnownOffset = 3, Retention = 4 }),
             "4A07 6000 016E 0102030400 DD"),
+        (new StoreLargeDecision(new(N, 1, 2, (byte[])[7, 8, 0xDD, 7, 8, 7, 8]) { Retention = 4 }, [7, 8]),
+            "4A08 7E00 016E 0102000400 020708 00 01DD 00 00"),
         (new AdoptHeaders(), "4A07 7000 00 0000000000"),
         (new ReadUseOfHeaders(), "4A07 7100 00 0000000000"),
         (new AdoptCatalog(), "4A08 7200 00 0000000000"),

@@ -18,4 +18,18 @@ public sealed class NoteTests
         await Assert.ThrowsAsync<AggregateCallException>(
             () => note.ExecuteAsync(new Edit("Hi", IfVersion: 7)));
     }
+
+    [Fact]
+    public async Task An_expiry_names_its_holder_and_the_next_offer_names_the_next_user()
+    {
+        var seat = new AggregateTest<SeatState>(() => new Seat()).Given(new Queued("bob"));
+        seat.Headers = new() { ["user"] = "ann", ["tenant"] = "t-1" };
+
+        await seat.DeliverAsync(new HoldDue());
+        Assert.Equal("ann", seat.StoredHeaders["user"]);
+
+        await seat.DeliverAsync(new OfferToNext());
+        await seat.FireReminderAsync("hold");
+        Assert.Equal(new() { ["user"] = "bob", ["tenant"] = "t-1" }, seat.StoredHeaders);
+    }
 }

@@ -145,6 +145,22 @@ public sealed class RecipeTests : IDisposable
         Assert.Equal([50], await list.WalletsOf(second).Select(row => row.Balance).ToListAsync());
     }
 
+    [Fact]
+    public async Task Each_of_thousands_of_buyers_gets_one_refund()
+    {
+        await using var host =
+            await StartAsync(services => services.AddAggregate<Show>("show").AddAggregate<Buyer>("buyer"));
+        var (shows, buyers) = (host.Get<IAggregateClient<Show>>(), host.Get<IAggregateClient<Buyer>>());
+        var ids = Enumerable.Range(0, 2001).Select(id => $"{id}").ToList();
+        await shows.ExecuteAsync("hamlet", new SellTickets([.. ids]));
+
+        await shows.ExecuteAsync("hamlet", new CancelShow());
+        await host.Kit.RunRemindersAsync();
+
+        await Parallel.ForEachAsync(ids, async (id, stop) =>
+            Assert.Equal(["hamlet"], await buyers.QueryAsync(id, new GetRefunds(), stop)));
+    }
+
     private static void AddUsers(IServiceCollection services) =>
         services.AddAggregate<EmailAddress>("address").AddAggregate<User>("user");
 

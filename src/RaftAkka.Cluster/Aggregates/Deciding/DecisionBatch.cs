@@ -12,6 +12,7 @@ internal sealed class DecisionBatch(CommittedState before)
     private int _bytes;
     private int _changes;
     private bool _hasHeaders;
+    private byte[]? _repeated;
 
     public CommittedState State => _all is [.., var last] ? last.Proposal.After : before;
 
@@ -36,11 +37,12 @@ internal sealed class DecisionBatch(CommittedState before)
     public bool TryAdd(Work work, Proposal proposal)
     {
         var (bytes, changes) = (_bytes + proposal.Bytes.Length, _changes + proposal.Changes.Count);
-        if (bytes > JournalLimits.WriteBytesMax || changes > JournalLimits.ReminderEditsMax
+        if ((NeedsWrite && bytes > JournalLimits.WriteBytesMax) || changes > JournalLimits.ReminderEditsMax
             || proposal.After.Highest - before.Highest > JournalLimits.WriteEventsMax)
             return false;
 
         _hasHeaders |= proposal is ProposalWithHeaders;
+        _repeated ??= (proposal as ProposalWithHeaders)?.Repeated;
         _all.Add((work, proposal));
         (_bytes, _changes) = (bytes, changes);
         HasFailures |= proposal.Bytes is [];
@@ -55,6 +57,8 @@ internal sealed class DecisionBatch(CommittedState before)
             KnownOffset = before.KnownOffset,
             Retention = retention.Ticks,
         };
+        if (_repeated is not null) return new StoreLargeDecision(write, _repeated);
+
         return _hasHeaders ? new StoreDecisionsWithHeaders(write) : write;
     }
 

@@ -1,10 +1,10 @@
 using System.Diagnostics;
-using System.Text;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
@@ -25,7 +25,11 @@ internal record Proposal(Outcome Outcome, CommittedState After)
 }
 
 /// <summary>One whose events or messages have headers, so that it prevents a downgrade.</summary>
-internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After) : Proposal(Outcome, After);
+internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After) : Proposal(Outcome, After)
+{
+    /// <summary>Its headers, if it only fits a write that has them once; otherwise null.</summary>
+    public byte[]? Repeated { get; init; }
+}
 
 /// <summary>
 /// Turns the steps that a handler has returned into bytes. All that can be wrong with them throws here, where
@@ -39,62 +43,69 @@ internal readonly struct DecisionEncoder(
     public Proposal Encode(Work work, List<Step> steps, CommittedState before, ActivityContext trace)
     {
         if (work.Kind == InputKind.Query)
-            return new Proposal(OutcomeOf(work, steps, before), before);
+            return new Proposal(OutcomeOf(work, (AnswerStep)steps[0], before), before);
 
-        var (events, changes) = (new List<object>(1), new List<ReminderChange>());
-        foreach (var step in steps)
-        {
-            if (step is StoreStep store) events.AddRange(store.Events);
-            if (step is SendStep send) changes.Add(MessageOf(send, before.Revision + 1, changes.Count));
-            if (step is ReminderStep reminder) changes.Add(ReminderOf(reminder));
-        }
-
+        var origin = new DecisionOrigin(
+            services.Type.RecipientOf(id), _persistenceId, before.Revision + 1, handlerTime);
+        var plan = new DecisionPlan(steps, origin, RecipientOf);
+        var (events, changes) = (plan.Events, plan.Changes);
+        var headers = plan.Headers is null ? work.Headers : plan.Headers;
+        RequireFewCopies(headers, events.Count + changes.Count);
         foreach (var one in events) services.Instance.Values.RequireNoIgnoredValue(one);
 
         var (encoded, state) =
-            services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events, work.Headers);
+            services.Instance.Events.EncodeAndApply(aggregate, _persistenceId, before, events, headers);
         var after = before with
         {
             Value = state,
-            Revision = before.Revision + 1,
+            Revision = origin.Revision,
             Highest = before.Highest + events.Count,
         };
-        var outcome = OutcomeOf(work, steps, after);
+        var outcome = OutcomeOf(work, (Step?)plan.Refusal ?? plan.Answer, after);
         var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
-        var edits = EncodeChanges(work, changes, out var passesHeadersOn);
+        var edits = EncodeChanges(work, changes, headers, out var headerBytes);
+        headerBytes += events.Count * EventContent.BytesAddedBy(headers);
         var decision =
             new StoredDecision(work.CauseWith(outcome), encoded, edits, isTraced ? Spans.Encode(trace) : []);
-        var bytes = BytesOf(decision, events.Count);
-        services.Warnings.CheckSize(
-            "The decision for a", work.Name, bytes.Length, JournalLimits.WriteBytesMax);
-        return passesHeadersOn || (events is not [] && !work.Headers.IsEmpty)
-            ? new ProposalWithHeaders(outcome, after) { Bytes = bytes, Changes = changes }
-            : new Proposal(outcome, after) { Bytes = bytes, Changes = changes };
+        var bytes = BytesOf(work, decision, headerBytes);
+        if (headerBytes == 0) return new Proposal(outcome, after) { Bytes = bytes, Changes = changes };
+
+        return new ProposalWithHeaders(outcome, after)
+        {
+            Bytes = bytes,
+            Changes = changes,
+            Repeated = bytes.Length > JournalLimits.WriteBytesMax ? headers.ToArray() : null,
+        };
     }
 
-    private static byte[] BytesOf(StoredDecision decision, int events)
+    // A write has the headers once, but each server stores all copies in one step.
+    private static void RequireFewCopies(ReadOnlySpan<byte> headers, long copies)
+    {
+        if (copies * headers.Length > JournalLimits.HeaderCopiesBytesMax)
+            throw new ArgumentException(
+                $"The decision copies headers of {headers.Length} bytes to {copies} events and messages; the "
+                + "limit of all copies is 32 MiB. Split the decision, or shorten them with WithHeaders.");
+    }
+
+    private byte[] BytesOf(Work work, StoredDecision decision, int headerBytes)
     {
         using var fields = new Packer();
-        decision.WriteTo(fields);
-        return fields.Length <= JournalLimits.WriteBytesMax && events <= JournalLimits.WriteEventsMax
-            ? fields.ToArray()
-            : throw new ArgumentException(
-                $"The decision has {events} events, and {fields.Length} bytes with its messages and answer; "
-                + $"the limits are {JournalLimits.WriteEventsMax} and 2 MiB. Split the command.");
+        var size = decision.WriteTo(fields).Length - headerBytes;
+        if (size > JournalLimits.WriteBytesMax)
+            throw new ArgumentException(
+                $"The decision has {size} bytes in its events, messages and answer; the limit is 2 MiB. "
+                + "Split the command.");
+
+        services.Warnings.CheckSize("The decision for a", work.Name, size, JournalLimits.WriteBytesMax);
+        return fields.ToArray();
     }
 
-    private static Refused RefusalOf(RefuseStep step) =>
-        Encoding.UTF8.GetByteCount(step.Code + step.Reason) is var bytes && bytes <= TypedBytes.BytesMax
-            ? new Refused(step.Code, step.Reason)
-            : throw new ArgumentException(
-                $"The refusal has {bytes} bytes; the limit is {TypedBytes.BytesMax}. Shorten its reason.");
-
-    private Outcome OutcomeOf(Work work, List<Step> steps, CommittedState after)
+    private Outcome OutcomeOf(Work work, Step? end, CommittedState after)
     {
-        Outcome outcome = steps switch
+        Outcome outcome = end switch
         {
-            [RefuseStep refusal] => RefusalOf(refusal),
-            [.., AnswerStep answer] => AnswerOf(work, answer.From(after.Value, after.Highest)),
+            RefuseStep refusal => new Refused(refusal.Code, refusal.Reason),
+            AnswerStep answer => AnswerOf(work, answer.From(after.Value, after.Highest)),
             _ => new Answered(TypedBytes.Null),
         };
         services.Storing.InitialState.RequireUnchanged();
@@ -109,16 +120,15 @@ internal readonly struct DecisionEncoder(
         return new Answered(typed);
     }
 
-    private byte[] EncodeChanges(Work work, List<ReminderChange> changes, out bool passesHeadersOn)
+    private byte[] EncodeChanges(
+        Work work, List<ReminderChange> changes, ReadOnlySpan<byte> headers, out int headerBytes)
     {
         foreach (var change in changes)
-        {
-            change.HandlerTime = handlerTime;
             if (change.Message is { } message) services.Instance.Values.RequireNoIgnoredValue(message);
-        }
 
-        var edits = changes is [] ? [] : services.Instance.EncodeReminders(changes);
-        passesHeadersOn = edits is not [] && !work.Headers.IsEmpty && TryAddHeaders(ref edits, work.Headers);
+        var plain = changes is [] ? [] : services.Instance.EncodeReminders(changes);
+        var edits = plain is [] || headers.IsEmpty ? plain : AddHeaders(plain, headers);
+        headerBytes = edits.Length - plain.Length;
         if (edits.Length > JournalLimits.ReminderBytesMax / 2)
             services.Warnings.CheckSize(
                 "A message or reminder of the decision for a", work.Name,
@@ -128,9 +138,9 @@ internal readonly struct DecisionEncoder(
     }
 
     // Only aggregates pass headers on, and other recipients may run where nobody can read them.
-    private bool TryAddHeaders(ref byte[] encoded, ReadOnlySpan<byte> headers)
+    private byte[] AddHeaders(byte[] encoded, ReadOnlySpan<byte> headers)
     {
-        var (edits, hasAdded) = (ReminderEdit.ReadAll(encoded), false);
+        var edits = ReminderEdit.ReadAll(encoded);
         for (var at = 0; at < edits.Count; at++)
         {
             var reminder = edits[at].Reminder;
@@ -142,18 +152,15 @@ internal readonly struct DecisionEncoder(
             if (message.Length > JournalLimits.ReminderBytesMax)
                 throw new ArgumentException(
                     $"A message or reminder has {message.Length} bytes with its headers; the limit is "
-                    + $"{JournalLimits.ReminderBytesMax}. Make it smaller.");
+                    + $"{JournalLimits.ReminderBytesMax}. Make it smaller, or shorten them with WithHeaders.");
             edits[at] = edits[at] with { Reminder = reminder with { Message = message } };
-            hasAdded = true;
         }
 
-        if (hasAdded) encoded = ReminderEdit.Encode(edits);
-        return hasAdded;
+        return ReminderEdit.Encode(edits);
     }
 
-    private ReminderChange MessageOf(SendStep send, long revision, int index) => ReminderChange.Schedule(
-        send is SendToAggregateStep typed ? RecipientOf(typed) : RecipientOf((SendToRecipientStep)send),
-        MessageKeys.OfAggregate(_persistenceId, revision, index), send.Message, TimeSpan.Zero);
+    private Recipient RecipientOf(SendStep send) =>
+        send is SendToAggregateStep typed ? RecipientOf(typed) : RecipientOf((SendToRecipientStep)send);
 
     private Recipient RecipientOf(SendToRecipientStep send)
     {
@@ -172,12 +179,5 @@ internal readonly struct DecisionEncoder(
         target.RequireId(send.Id);
         target.RequireHandler(InputKind.Message, send.Message.GetType());
         return target.RecipientOf(send.Id);
-    }
-
-    private ReminderChange ReminderOf(ReminderStep step)
-    {
-        var change = step.For(services.Type.RecipientOf(id));
-        return !MessageKeys.IsMessage(change.Key) ? change : throw new ArgumentException(
-            $"A reminder's name begins with {MessageKeys.Prefix}, which is for messages. Choose another.");
     }
 }

@@ -4,6 +4,7 @@ using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Headers;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
@@ -79,6 +80,12 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
 
     public EventHeaders ReadHeaders() => HeaderCodec.Decode(work.Headers);
+
+    public string? FindSender() =>
+        work is PendingMessage message && MessageKeys.SenderOf(message.Stored.Key) is { } sender
+            ? Instance.Types.Values.Select(type => type.Naming.OwnerOf(sender)?.EntityId)
+                .FirstOrDefault(own => own is not null) ?? sender
+            : null;
 
     /// <summary>Cancels the token. Its callbacks are the application's, so they run elsewhere.</summary>
     public void Cancel() => services.Scheduler.Post(() =>

@@ -8,8 +8,7 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 /// <summary>A command, query or answer as a typed value. Null has no name.</summary>
 internal record TypedBytes(string Name, byte[] Bytes)
 {
-    /// <summary>Such a value fits Akka.Remote's frame together with its id, key and addresses.</summary>
-    public const int BytesMax = 120_000;
+    public const int BytesMax = DecisionPlan.AnswerBytesMax;
 
     public static readonly TypedBytes Null = new("", []);
 

@@ -154,6 +154,98 @@ public sealed class HeaderTests : CartTest
         Assert.Contains("bytes with its headers", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("ann", "bob"), InlineData("ann", null), InlineData(null, "bob")]
+    public async Task A_decision_sets_or_clears_the_headers_of_all_it_causes(string? caller, string? user)
+    {
+        As(caller);
+        Execute(new Offer(user));
+        Notify(Pending());
+
+        Assert.Equal([user, user, user], UsersOf("ann").Concat(UsersOf("bob")));
+        Assert.Equal(user is not null, AreInUse);
+
+        var test = new AggregateTest<Contents>(() => new SignedCart()) { Headers = Headers()! };
+        await test.ExecuteAsync(new Offer(user));
+        Assert.Equal(user, test.StoredHeaders["user"]);
+        await test.FireReminderAsync("later");
+        Assert.Equal(ItemsOf(), test.State.Items);
+    }
+
+    [Fact]
+    public void The_headers_of_a_decision_have_the_limit_of_a_commands()
+    {
+        var failure = Assert.Throws<AggregateCallException>(() => Execute(new Offer(new string('a', 1021))));
+
+        Assert.Contains("1025 bytes in UTF-8; the limit is 1024", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(ItemsOf());
+    }
+
+    [Fact]
+    public async Task Only_the_handler_of_a_message_has_a_sender()
+    {
+        Execute(new Trace(0), id: "cart-ä/%2F 1");
+        Notify(Pending());
+        Notify(Pending());
+
+        Assert.Equal(["nobody"], ItemsOf("cart-ä/%2F 1"));
+        Assert.Equal(["cart-ä/%2F 1", "nobody"], ItemsOf("bob"));
+
+        var test = new AggregateTest<Contents>(() => new SignedCart());
+        await test.DeliverAsync(new Trace(1), senderId: "ann");
+        await test.FireReminderAsync("later");
+        Assert.Equal(["ann", "nobody"], test.State.Items);
+    }
+
+    [Fact]
+    public void A_decision_with_over_32_MiB_of_headers_names_them_and_the_way_out()
+    {
+        As(new string('a', 1020));
+
+        Fails(Send(new Spill(Events: 33_000)), Faulted, "32 MiB. Split the decision, or shorten them");
+    }
+
+    [Fact]
+    public void A_decision_that_needs_the_new_write_shares_it_with_no_other()
+    {
+        As(new string('a', 1020));
+
+        End(Task.WhenAll(((int[])[1, 3000, 1]).Select(count => Send(new Spill(Events: count)))));
+
+        Assert.Equal([1, 1, 1], Link.Writes);
+        Assert.Equal(3002, HistoryOf().Count);
+    }
+
+    [Theory, InlineData(3000, 0), InlineData(1, 1000)]
+    public void Headers_do_not_make_the_decision_of_a_message_too_large(int events, int messages)
+    {
+        var user = new string('a', 1020);
+        As(user);
+        Execute(new Flood(events, messages));
+
+        Notify(Pending());
+
+        Assert.Equal(Enumerable.Repeat(user, events), UsersOf("bob"));
+        Assert.All(Pending(), message => Assert.Equal(user, RawReminder.Of(message).Headers?["user"]));
+        Assert.Equal(messages > 0, Pending() is not []);
+    }
+
+    [Fact]
+    public void Before_the_upgrade_ends_only_a_decision_that_needs_the_new_write_waits()
+    {
+        Journal.LevelOfMembers = 6;
+        As(new string('a', 1020));
+        Execute(new Flood(Events: 1500));
+        Execute(new Flood(Events: 3000));
+
+        Notify(Pending());
+        Notify(Pending());
+        Assert.Equal(1500, HistoryOf("bob").Count);
+
+        Journal.LevelOfMembers = 7;
+        Notify(Pending());
+        Assert.Equal(4500, HistoryOf("bob").Count);
+    }
+
     [Fact]
     public void A_message_to_an_entity_has_no_headers_and_is_no_use_of_them()
     {

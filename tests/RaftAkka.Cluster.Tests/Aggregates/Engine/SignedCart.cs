@@ -18,6 +18,15 @@ internal sealed record Sign(IReadOnlyList<string> Next) : ICommand, IQuery<strin
 
 internal sealed record Mail(int Length) : ICommand;
 
+/// <summary>Sends a <see cref="Flood"/> as a message, whose handler stores and sends so much.</summary>
+internal sealed record Flood(int Events, int Messages = 0) : ICommand;
+
+/// <summary>Stores, sends and schedules in the name of another user, or of none.</summary>
+internal sealed record Offer(string? User) : ICommand;
+
+/// <summary>Adds its sender as an item, and then goes on as a message, and as a reminder.</summary>
+internal sealed record Trace(int Hops) : ICommand;
+
 /// <summary>Cancels a reminder, and sends a message that no aggregate gets.</summary>
 internal sealed record Tidy : ICommand;
 
@@ -44,11 +53,31 @@ internal sealed class SignedCart : Cart
         HandleMessage<Sign>(OnSign);
         HandleQuery<Sign, string>((_, _, context) => Signature(context));
         Handle<Tidy>((_, _) => CancelReminder("later").Send(Recipient.Entity("nobody", "x"), new Gift("")));
+        Handle<Flood>((_, flood) => Send<SignedCart>("bob", flood));
+        HandleMessage<Flood>((_, flood) => Enumerable.Range(0, flood.Messages).Aggregate(
+            Store(Enumerable.Repeat(new Added([]), flood.Events)),
+            (changes, _) => changes.Send<SignedCart>("cy", new Gift(new string('x', 1500)))));
+        Handle<Offer>((_, offer) => Put("offered").Send<SignedCart>("bob", new Sign([]))
+            .WithHeaders(new() { ["user"] = "replaced" }).WithHeaders(new() { ["user"] = offer.User })
+            .ScheduleReminder("later", new Sign([]), TimeSpan.Zero));
+        Handle<Trace>(OnTrace);
+        HandleMessage<Trace>(OnTrace);
         Handle<Mail>((_, mail) => Send<SignedCart>("bob", new Gift(new string('x', mail.Length))));
     }
 
     private static string Signature(HandlerContext context) =>
         $"{context.Headers["user"] ?? "nobody"} at {context.Version}";
+
+    private Changes OnTrace(Contents cart, Trace trace, HandlerContext context)
+    {
+        var put = Put(context.SenderId ?? "nobody");
+        return trace.Hops switch
+        {
+            0 => put.Send<SignedCart>("bob", new Trace(1)),
+            1 => put.ScheduleReminder("later", new Trace(2), TimeSpan.Zero),
+            _ => put,
+        };
+    }
 
     private Changes OnSign(Contents cart, Sign sign, HandlerContext context) => sign.Next switch
     {

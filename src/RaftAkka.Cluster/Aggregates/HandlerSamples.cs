@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace RaftAkka.Cluster.Aggregates;
+
+/// <summary>Tells a unit test the handlers of another class, although it lacks its services.</summary>
+internal static class HandlerSamples
+{
+    private static readonly ConcurrentDictionary<Type, Handlers?> ByClass = new();
+
+    /// <returns>Null if the constructor uses a service, because its handlers may depend on that.</returns>
+    public static Handlers? Of(Type aggregate) => ByClass.GetOrAdd(aggregate, Create);
+
+    private static Handlers? Create(Type aggregate)
+    {
+        if (aggregate.IsAbstract || aggregate.GetConstructors() is not [var constructor]) return null;
+
+        try
+        {
+            object?[] services = [.. constructor.GetParameters().Select(one => StandIn(one.ParameterType))];
+            return ((Aggregate)constructor.Invoke(services)).Handlers;
+        }
+        catch (Exception e) when (e is TargetInvocationException or TypeLoadException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static object? StandIn(Type service) =>
+        service.IsInterface ? DispatchProxy.Create(service, typeof(MissingService)) : null;
+
+    [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it.")]
+    [SuppressMessage("Performance", "CA1812", Justification = "DispatchProxy creates it.")]
+    private class MissingService : DispatchProxy
+    {
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            throw new NotSupportedException("A unit test has no services for the recipient of a message.");
+    }
+}

@@ -1,0 +1,43 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Decisions;
+
+/// <summary>
+/// The frozen bytes of a decision that has its headers only once: the headers, and then the parts between
+/// their copies, each after its length. So servers need not know where events and messages keep headers.
+/// </summary>
+internal static class RepeatedHeaders
+{
+    /// <summary>The limit of the short form. Each part adds its length to the decision's own bytes.</summary>
+    public const int PackedBytesMax = JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax;
+
+    public static byte[] Pack(ReadOnlySpan<byte> decision, ReadOnlySpan<byte> headers)
+    {
+        using var fields = new Packer();
+        fields.Bytes(headers);
+        foreach (var part in decision.Split(headers)) fields.Bytes(decision[part]);
+        return fields.ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">The bytes are damaged, or the decision is too large.</exception>
+    public static (byte[] Decision, byte[] Headers) Unpack(ReadOnlySpan<byte> packed)
+    {
+        var fields = new Unpacker(packed);
+        var headers = fields.Bytes();
+        var length = -(long)headers.Length;
+        for (var parts = fields; parts.HasMore;) length += headers.Length + parts.Bytes().Length;
+        if (headers.IsEmpty || length is < 0 or > PackedBytesMax + JournalLimits.HeaderCopiesBytesMax)
+            throw new InvalidDataException("a large decision has no headers, or a size out of range");
+
+        var decision = new byte[length];
+        for (var at = 0; ; at += headers.Length)
+        {
+            var part = fields.Bytes();
+            part.CopyTo(decision.AsSpan(at));
+            at += part.Length;
+            if (!fields.HasMore) return (decision, headers.ToArray());
+
+            headers.CopyTo(decision.AsSpan(at));
+        }
+    }
+}
