@@ -34,12 +34,29 @@ internal sealed class ReadVerbs(ToolConsole console)
         CustomParser = Parse.Count("limit", 1, int.MaxValue),
     };
 
+    private readonly Option<string?> _prefix = new("--prefix")
+    {
+        Description = "Include only the persistence ids that begin with this text.",
+        HelpName = "TEXT",
+    };
+
+    private readonly Option<string[]> _types = new("--type")
+    {
+        Description = "Include only events of this type: a manifest, or the name of a class with or without "
+            + "its namespace. Repeat the option for several types.",
+        HelpName = "NAME",
+    };
+
     public Verb Ids() => new Verb(
-        "ids", "Lists the persistence ids, in the order of their first write." + Statuses,
-        "raftakka-journal ids --seed 127.0.0.1:4051") { _limit, _follow }
+        "ids",
+        "Lists the persistence ids, in the order of their first write. With --type, it lists the ids that "
+            + "have such an event, in the order of those events." + Statuses,
+        "raftakka-journal ids --seed 127.0.0.1:4051",
+        "raftakka-journal ids --seed 127.0.0.1:4051 --prefix wallet- --type BonusGranted")
+        { _prefix, _types, _limit, _follow }
         .ReadingJournal(console, run => WriteAsync(run, ReadIds(run).Select(id => run.IsJson
-            ? JsonSerializer.Serialize(new { persistenceId = Encoding.UTF8.GetString(id.Bytes.Span) })
-            : Readable.Line(id.Bytes.Span)), "ID"));
+            ? JsonSerializer.Serialize(new { persistenceId = id })
+            : Columns(id)), "ID"));
 
     public Verb Events()
     {
@@ -73,7 +90,7 @@ internal sealed class ReadVerbs(ToolConsole console)
             "raftakka-journal events --seed 127.0.0.1:4051 account-7",
             "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
         {
-            id, tag, after, _limit, _follow, plain,
+            id, tag, _prefix, _types, after, _limit, _follow, plain,
         };
         verb.Validators.Add(line =>
         {
@@ -96,7 +113,9 @@ internal sealed class ReadVerbs(ToolConsole console)
                 await RequireIdAsync(run, run.Line.GetValue(id)!);
             var plainLines = run.Line.GetValue(plain) ? new PlainEventLines(console) : null;
             var feed = new Feed(run.Journal, source, name, run.Line.GetValue(_follow));
+            var filter = FilterOf(run);
             var events = feed.ReadAsync(run.Line.GetValue(after), long.MaxValue, run.Stop)
+                .Where(item => filter.IncludesEvent(item.Bytes.Span))
                 .Select(item => RawEvent.Decode(item.Position, item.Bytes.Span));
 
             // Scripts take the last column of a line as its payload, so a pipe gets no further one.
@@ -187,9 +206,20 @@ internal sealed class ReadVerbs(ToolConsole console)
         _ => Readable.Line(Encoding.UTF8.GetBytes($"{cell}")),
     }));
 
-    private IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadIds(VerbRun run) =>
-        new Feed(run.Journal, Source.Ids, [], run.Line.GetValue(_follow))
-            .ReadAsync(after: 0, long.MaxValue, run.Stop);
+    private EventFilter FilterOf(VerbRun run) =>
+        new(run.Line.GetValue(_prefix) ?? "", run.Line.GetValue(_types) ?? []);
+
+    private IAsyncEnumerable<string> ReadIds(VerbRun run)
+    {
+        var filter = FilterOf(run);
+        var source = filter.HasTypes ? Source.All : Source.Ids;
+        var items = new Feed(run.Journal, source, [], run.Line.GetValue(_follow))
+            .ReadAsync(after: 0, long.MaxValue, run.Stop).Select(item => item.Bytes);
+        return filter.HasTypes
+            ? items.Where(record => filter.IncludesEvent(record.Span))
+                .Select(record => new Unpacker(record.Span).Text()).Distinct()
+            : items.Where(id => filter.IncludesId(id.Span)).Select(id => Encoding.UTF8.GetString(id.Span));
+    }
 
     private async Task<int> WriteAsync(VerbRun run, IAsyncEnumerable<string> lines, params string[] titles)
     {

@@ -65,6 +65,27 @@ public sealed class LookingInsideTests : IDisposable
         await raftakka.FailsAsync(1, "Use 'raftakka-journal ids'", "put", "key", "value");
     }
 
+    [Fact]
+    public async Task Ids_and_events_are_filtered_by_prefix_and_type_before_the_limit()
+    {
+        await using var application = Server();
+        var tool = JournalTool.Patient("--seed", _address);
+        await application.WriteAsync("user-ann", new Bonus(1));
+        await application.WriteAsync("wallet-ann", "opened");
+        await application.WriteAsync("wallet-bob", "opened", new Bonus(2), new Bonus(3), new WelcomeBonus());
+
+        Assert.Equal(["wallet-ann", "wallet-bob"], await tool.LinesAsync("ids", "--prefix", "wallet-"));
+        Assert.Equal(["user-ann", "wallet-bob"], await tool.LinesAsync("ids", "--type", "Bonus"));
+        Assert.Equal(["wallet-bob"], await tool.LinesAsync("ids", "--prefix", "w", "--type", "Bonus"));
+        Assert.Equal("1 4 5", await OffsetsAsync("--type", typeof(Bonus).FullName!));
+        Assert.Equal("4 5 6", await OffsetsAsync("wallet-bob", "--type", "Bonus", "--type", "WelcomeBonus"));
+        Assert.Equal("2 3", await OffsetsAsync("--prefix", "wallet-", "--limit", "2"));
+        Assert.Equal("", await OffsetsAsync("--prefix", "ann"));
+
+        async Task<string> OffsetsAsync(params string[] filter) => string.Join(
+            ' ', (await tool.LinesAsync(["events", .. filter])).Select(line => line.Split('\t')[0]));
+    }
+
     [Theory]
     [InlineData(true, 141)]
     [InlineData(false, 0)]
@@ -187,4 +208,8 @@ public sealed class LookingInsideTests : IDisposable
         RaftPersistence.Get(application.System);
         return application;
     }
+
+    public sealed record Bonus(int Amount);
+
+    public sealed record WelcomeBonus;
 }
