@@ -83,7 +83,7 @@ public sealed class RaftCluster : IExtension
         if (IsServer) runtime.OnStop(StopSteps.AwaitStoppingNodes, formation.Departure.WaitForOthersAsync);
         if (!journal.IsEmbedded) ColdStart.HoldRecoveries(system, journalPlan.Client.Settings.Timeout);
         EraseRelay.Start(system, JournalConnection.Of(system, RaftPersistence.JournalPluginId).Erases);
-        IdOwnerRelay.Start(system, JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal));
+        RaftReminders.Get(system);   // Delivers reminders, also if no code of this instance asks for it.
         ShardCounts.Of(system).Start();
         ReportActor.Start(system, new InstanceReporter(system, journal.Server?.Settings.Server).ReportAsync);
     }

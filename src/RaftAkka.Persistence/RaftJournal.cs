@@ -58,7 +58,6 @@ public sealed class RaftJournal : AsyncWriteJournal
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        _connection.SharedPrefixes.OnRecovery(persistenceId, ActorHistory.Current?.Actor);
         var highest = await _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken)
             .ConfigureAwait(false);
         await _connection.Erases.AddAsync(persistenceId, ActorHistory.Current, _droppedWrites)

@@ -24,7 +24,6 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     public void Emit(string id, object emitted)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
-        plan.OnEmit?.Invoke(id);
         var bytes = Encode(id, emitted);
         Reserve(SizeOf(name, bytes));
         _effects.Add(new EmitEvent(name, bytes));

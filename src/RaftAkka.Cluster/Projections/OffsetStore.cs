@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
@@ -66,6 +67,10 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         NumbersUsedUp usedUp => new InvalidOperationException(
             $"The handler emits to \"{MessageText.Line(Encoding.UTF8.GetString(usedUp.Id.Span))}\", which "
             + "has no sequence numbers left. Nothing was stored. Emit to another id, or erase that one."),
+        IdOfAggregate taken => new InvalidOperationException(
+            $"The handler emits to \"{MessageText.Line(Encoding.UTF8.GetString(taken.Id.Span))}\", which "
+            + "belongs to an aggregate. Nothing was stored. Emit to an id outside the aggregate's IdPrefix, "
+            + "or send the aggregate a reminder with ChangeReminder."),
         UnknownRecipient or TooManyReminders => ReminderRefusedException.Of((JournalRefusal)reply),
         _ => null,
     };

@@ -41,9 +41,6 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
-    /// <summary>Hears the persistence id of each emitted event.</summary>
-    public Action<string>? OnEmit { get; init; }
-
     /// <summary>Null without Akka.Cluster.</summary>
     public PeerInterests? Peers { get; set; }
 

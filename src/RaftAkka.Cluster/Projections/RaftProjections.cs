@@ -161,7 +161,6 @@ public sealed class RaftProjections : ProjectionClient, IExtension
 
         var reminders =
             new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);
-        var prefixes = JournalConnection.Of(_system, plugin).SharedPrefixes;
         var plan = new ProjectionPlan(
             name, options with { EventTypes = [.. options.EventTypes] }, handler, Of(plugin),
             JournalConnection.Of(_system, plugin).NewPayloads(config.GetConfig(plugin)),
@@ -170,7 +169,6 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         {
             EncodeReminder = change => reminders.Value.Encode([change]),
             Clock = new EventClock(_system),
-            OnEmit = id => prefixes.OnEmit(name, id),
         };
         var running = _started.Values.Where(other => other.Collision is null).Select(other => other.Plan);
         var monitor = new ProjectionMonitor(_system, plan)

@@ -22,14 +22,17 @@ internal interface IEventKeeper
 
 /// <summary>Applies the commands that store and delete events.</summary>
 internal sealed class EventCommands(
-    IStateWriter state, Counters counters, IdTable ids, CommandIdTable commandIds, Polls polls)
+    IStateWriter state, Counters counters, IdTable ids, CommandIdTable commandIds, Polls polls,
+    Predicate<KnownId> hasDecisions)
 {
     private readonly byte[] _key = new byte[Keys.Bytes];
 
     public JournalReply Write(WriteEvents write)
     {
-        // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
         var id = ids.FindOrAdd(write.Id.Span);
+        if (BelongsToAggregate(id)) return new IdOfAggregate(write.Id, id.Highest);
+
+        // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
         if (id.Highest > write.Known || id.Highest < write.Required) return new WriterConflict(id.Highest);
 
         // The writer's restart must continue after the snapshot, even if it recovers without that.
@@ -48,6 +51,9 @@ internal sealed class EventCommands(
             commandIds.Add(id.Record.Number, commandId.Span, counters.LastOffset);
         return Done.Instance;
     }
+
+    /// <summary>Whether only decisions may write to an id. Earlier entries replay as they did.</summary>
+    public bool BelongsToAggregate(KnownId id) => counters.HasCatalog && hasDecisions(id);
 
     /// <summary>Whether a write has a command id that its persistence id has already.</summary>
     public bool IsRepeated(WriteEvents write) =>

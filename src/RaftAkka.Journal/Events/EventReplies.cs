@@ -11,6 +11,11 @@ internal sealed record DeleteContinues(long To) : JournalReply;
 /// <param name="Highest">The id's highest sequence number.</param>
 internal sealed record WriterConflict(long Highest) : JournalRefusal;
 
+/// <summary>An actor or a projection writes to an id that has decisions of an aggregate.</summary>
+/// <param name="Id">The persistence id.</param>
+/// <param name="Highest">Its highest sequence number.</param>
+internal sealed record IdOfAggregate(ReadOnlyMemory<byte> Id, long Highest) : JournalRefusal;
+
 /// <summary>The writer is up to date, and the id has events with the write's command id.</summary>
 internal sealed record CommandAlreadyStored : JournalRefusal;
 

@@ -18,8 +18,8 @@ internal sealed class EffectWriter(
     public JournalRefusal? Apply(
         ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long now)
     {
-        if (effects.OfType<EmitEvent>().FirstOrDefault(LacksNumbers) is { } stuck)
-            return new NumbersUsedUp(stuck.Id);
+        foreach (var emit in effects.OfType<EmitEvent>())
+            if (RefusalOf(emit) is { } refused) return refused;
 
         var edits = effects.OfType<EditReminders>().SelectMany(some => ReminderEdit.ReadAll(some.Edits.Span));
         if (reminders.Refusal([.. edits]) is { } refusal) return refusal;
@@ -47,8 +47,14 @@ internal sealed class EffectWriter(
         return null;
     }
 
-    private bool LacksNumbers(EmitEvent emit) =>
-        ids.Find(emit.Id.Span) is { } id && ids.LastUsed(id) >= long.MaxValue - JournalLimits.WriteEventsMax;
+    private JournalRefusal? RefusalOf(EmitEvent emit)
+    {
+        if (ids.Find(emit.Id.Span) is not { } id) return null;
+        if (events.BelongsToAggregate(id)) return new IdOfAggregate(emit.Id, id.Highest);
+
+        var lacksNumbers = ids.LastUsed(id) >= long.MaxValue - JournalLimits.WriteEventsMax;
+        return lacksNumbers ? new NumbersUsedUp(emit.Id) : null;
+    }
 
     private void Emit(EmitEvent emit, Packer numbered)
     {

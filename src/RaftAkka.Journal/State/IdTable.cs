@@ -58,7 +58,7 @@ internal sealed class IdTable(
         var record = new IdRecord(++counters.LastId, 0, 0);
         record.Write(state, id);
         state.Put(new Keys(stackalloc byte[Keys.ShortBytes]).Number(record.Number), id);
-        return Remember(id, new KnownId(record, 0) { SnapshotAhead = 0 });
+        return Remember(id, new KnownId(record, 0) { SnapshotAhead = 0, Head = default(AggregateHead) });
     }
 
     /// <summary>Whether neither the events reach a number, nor a snapshot after a rejected event.</summary>

@@ -45,12 +45,13 @@ internal sealed class JournalState
         var ids = new IdTable(state, Counters);
         var commandIds = new CommandIdTable(state, Counters);
         Statuses = new CachedStatuses(state, Counters, ids, _importLock);
-        _events = new EventCommands(state, Counters, ids, commandIds, polls);
+        var outcomes = new OutcomeTable(state, Counters);
+        _events = new EventCommands(
+            state, Counters, ids, commandIds, polls, hasDecisions: id => outcomes.HeadOf(id).Revision > 0);
         _losses = new Losses(state, Counters, ids, _events);
         _snapshots = new SnapshotCommands(state, Counters, ids);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events);
-        var outcomes = new OutcomeTable(state, Counters);
         _decisions = new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders);
         _keyCopies = new KeyCopies(ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -54,7 +55,8 @@ internal sealed class ReplicaFeed
 
             // The first step of an erase has removed its id.
             case ContinueErasing or StageChunk or StoreSnapshot or RemoveSnapshots or ChangeReminders
-                or ClaimReminders or ProjectionCommand or ViewCommand or AdoptRules or ProbeWrite:
+                or ClaimReminders or ProjectionCommand or ViewCommand or AdoptRules or ProbeWrite
+                or AdoptCatalog or ChangeCatalog:
                 break;
 
             // An import, or a command that is newer than this list.

@@ -83,6 +83,8 @@ internal static class ReplyCodec
             (ReplyCode.More, EraseId or ContinueErasing) => new EraseContinues(HasRemovedId: frame.N2 > 0),
 
             (ReplyCode.More, ReleaseEvents) => new ReleaseContinues(After: frame.N1),
+            (ReplyCode.Conflict, WriteEvents or StoreOffset) when frame.N2 > 0 =>
+                new IdOfAggregate(data, Highest: frame.N1),
             (ReplyCode.Conflict, WriteEvents or StoreSnapshotAhead) => new WriterConflict(Highest: frame.N1),
             (ReplyCode.Conflict, ChangeReminders or ClaimReminders or ViewCommand) => new ImportUnfinished(),
             (ReplyCode.Conflict, StoreDecisions) => new WriterConflict(Highest: frame.N1),
@@ -129,6 +131,9 @@ internal static class ReplyCodec
         EraseContinues more => new(ReplyCode.More, N2: more.HasRemovedId ? 1 : 0),
 
         WriterConflict conflict => new(ReplyCode.Conflict, conflict.Highest),
+
+        // An instance of 0.8.0 reads it as a conflict of writers, or as used-up numbers, and stops too.
+        IdOfAggregate taken => new(ReplyCode.Conflict, taken.Highest, N2: 1, taken.Id),
         ImportConflict conflict => new(ReplyCode.Conflict, conflict.After),
         NumbersUsedUp usedUp => new(ReplyCode.Conflict, Data: usedUp.Id),
         ImportUnfinished or NotImporting or TooManyProjections or UnknownOffset => new(ReplyCode.Conflict),

@@ -123,6 +123,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
 
                 if (reply is WriterConflict conflict)
                     throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
+                if (reply is IdOfAggregate taken)
+                    throw WriterConflictException.WithAggregate(command.Id, taken.Highest);
 
                 if (reply is JournalRefusal refusal)
                     rejections![command.Attached!.Index] = command.Attached.Explain(refusal);

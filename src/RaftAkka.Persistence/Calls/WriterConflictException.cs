@@ -26,6 +26,12 @@ public sealed class WriterConflictException : Exception
     /// <summary>The id's highest sequence number in the journal, or the last that survived a loss.</summary>
     public long HighestSequenceNr { get; }
 
+    internal static WriterConflictException WithAggregate(string id, long highest) => new(
+        id, highest,
+        $"The persistence id \"{id}\" belongs to an aggregate, which has decided on commands for it, so this "
+        + "actor's write was not stored. Give the actor an id outside the aggregate's IdPrefix, or let it "
+        + "call the aggregate.");
+
     internal static WriterConflictException AfterLoss(string persistenceId, long known, long survived) => new(
         persistenceId, survived,
         $"The journal was restored or recovered, and has lost the events of \"{persistenceId}\" after number "

@@ -64,9 +64,6 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>The classes of aggregates that this node runs on this journal.</summary>
     public ConcurrentBag<AggregateNaming> Aggregates { get; } = [];
 
-    public SharedPrefixes SharedPrefixes =>
-        LazyInitializer.EnsureInitialized(ref field, () => new SharedPrefixes(application, Aggregates));
-
     /// <summary>Null unless this node's recoveries wait for the journal's first answer.</summary>
     public HeldRecoveries? HeldRecoveries { get; set; }
 

@@ -57,11 +57,6 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call) =>
         Find(EntityCalls.Caller) is { } entity ? entity.Calls.RunAsync(call, entity.Id == erasedId) : call();
 
-    /// <summary>The entities that run on this node, and have recovered with an id.</summary>
-    public IEnumerable<EntityRecipient> FindRunning(string id) =>
-        Take(through: 0, [EraseNews.FingerprintOf(Encoding.UTF8.GetBytes(id))])
-            .Where(entity => entity.Id == id).Select(entity => _paths.EntityOf(entity.Cell.Self.Path)!.Value);
-
     /// <summary>Does <see cref="RestartAsync"/> on all nodes that answer.</summary>
     public Task RestartEverywhereAsync(string id, CancellationToken token) => Task.WhenAll(
         RestartAsync(id, RestartTimeout, token), RestartOnOtherNodes?.Invoke(id) ?? Task.CompletedTask);

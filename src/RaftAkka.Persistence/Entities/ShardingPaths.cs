@@ -1,7 +1,6 @@
 using Akka.Actor;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.AkkaInternals;
-using RaftAkka.Persistence.Calls;
 using AkkaSettings = Akka.Actor.Settings;
 
 namespace RaftAkka.Persistence.Entities;
@@ -21,13 +20,6 @@ internal sealed class ShardingPaths(AkkaSettings settings)
     public bool IsRegion(ActorPath path) => path.Depth == RegionDepth && IsBelowGuardian(path);
 
     public bool IsEntity(ActorPath path) => path.Depth == EntityDepth && IsBelowGuardian(path);
-
-    /// <summary>The entity that has a path, or has an actor with it below itself; null if none has.</summary>
-    public EntityRecipient? EntityOf(ActorPath path) => path.Depth >= EntityDepth && IsBelowGuardian(path)
-        ? new EntityRecipient(
-            Uri.UnescapeDataString(path.Elements[RegionDepth - 1]),
-            Uri.UnescapeDataString(path.Elements[EntityDepth - 1]))
-        : null;
 
     /// <summary>
     /// Whether an actor is an entity, or below one, as behind a <c>BackoffSupervisor</c>. The coordinator and

@@ -2,7 +2,7 @@ namespace RaftAkka.Telemetry;
 
 /// <summary>
 /// The event ids of log lines. Operators' alerts depend on the numbers and names, so they never change.
-/// Do not reuse the retired ids 730, 819, 830 to 836, 1200 to 1206, 1302 and 1305.
+/// Do not reuse the retired ids 730, 819, 830 to 836, 890, 1200 to 1206, 1302 and 1305.
 /// LogIdTests generates docs/reference/log-events.md from the members and their comments.
 /// </summary>
 internal enum LogId
@@ -145,7 +145,6 @@ internal enum LogId
     NamesCollide = 870, // An aggregate or a projection does not run, because Akka has an actor with its name.
     AggregateCallBeforeStart = 875, // A call waits for the start of the aggregates, as before app.Run.
     ValueNearLimit = 878, // A command, an answer or a decision has passed half of its size limit.
-    PrefixShared = 890, // An actor or a projection uses an id under the prefix of an aggregate.
 
     TlsReloaded = 900, // New connections use new TLS files.
     TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.

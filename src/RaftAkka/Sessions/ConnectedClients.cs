@@ -19,7 +19,7 @@ internal sealed class ConnectedClients(RaftNodeSettings settings)
 
     public int Count => _byName.Count;
 
-    /// <summary>The host of a client of an earlier release; null if there is none. Any thread may read it.</summary>
+    /// <summary>The host of a client of an earlier release, or null. Any thread may read it.</summary>
     public string? OldClient => _oldClient;
 
     public IEnumerable<ConnectedClient> All => _byName.Values;

@@ -184,8 +184,8 @@ public sealed record RaftNodeSettings
     public bool ReservesDiskSpace { get; init; } = true;
 
     /// <summary>
-    /// Whether this server keeps its journal from adopting this release's feature level, so that you can still
-    /// return to the release before. It has no effect once the level is adopted. Default off.
+    /// Whether this server keeps its journal from adopting this release's feature level, so that you can
+    /// still return to the release before. It has no effect once the level is adopted. Default off.
     /// </summary>
     public bool HoldsFeatureLevel { get; init; }
 

@@ -1,4 +1,5 @@
 using RaftAkka.JournalTesting;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -73,6 +74,35 @@ public sealed class DecisionStateTests : IDisposable
         Assert.IsType<CommandAlreadyStored>(_journal.Apply(Write(Command(Key))));
         Assert.IsType<CommandAlreadyStored>(_journal.Apply(ofEntity with { CommandId = Name("stored") }));
         Assert.IsType<Done>(_journal.Apply(ofEntity with { CommandId = Name("refused") }));
+    }
+
+    [Fact]
+    public void From_level_7_on_only_decisions_write_to_an_id_that_has_some_until_it_is_erased()
+    {
+        Store(Command(Key, storesEvent: 1));
+        Assert.IsType<Done>(_journal.Apply(WriteOf("ann", 1, (2, 1, []))));
+        _journal.Apply(new AdoptCatalog());
+        _journal.Reopen();
+        var before = _journal.Dump();
+
+        var refusal = Assert.IsType<IdOfAggregate>(_journal.Apply(WriteOf("ann", 2, (3, 1, []))));
+
+        Assert.Equal(2, refusal.Highest);
+        Assert.Equal(before, _journal.Dump());
+        Store(Command(new("next"), storesEvent: 3));
+        _journal.Apply(new EraseId(Ann));
+        Assert.IsType<Done>(_journal.Apply(WriteOf("ann", 0, (1, 1, []))));
+    }
+
+    [Fact]
+    public void An_actor_keeps_its_id_until_an_aggregate_takes_it_over()
+    {
+        _journal.Apply(new AdoptCatalog());
+        Assert.IsType<Done>(_journal.Apply(WriteOf("ann", 0, (1, 1, []))));
+
+        Store(Command(new("refused")));
+
+        Assert.IsType<IdOfAggregate>(_journal.Apply(WriteOf("ann", 1, (2, 1, []))));
     }
 
     [Fact]

@@ -160,6 +160,8 @@ public sealed class RequestBytesTests
         (new RemovalContinues(2), "010200", typeof(RemoveSnapshots)),
         (new EraseContinues(HasRemovedId: true), "010001", typeof(EraseId)),
         (new WriterConflict(1), "020100", typeof(WriteWithReminders)),
+        (new IdOfAggregate(N, Highest: 2), "020201 6E", typeof(WriteEvents)),
+        (new IdOfAggregate(N, Highest: 2), "020201 6E", typeof(StoreOffset)),
         (new ImportConflict(1), "020100", typeof(ImportEvents)),
         (new NumbersUsedUp(N), "020000 6E", typeof(StoreOffset)),
         (new ImportUnfinished(), "020000", typeof(ClaimReminders)),

@@ -58,9 +58,6 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
         try
         {
             type.RequireId(id);
-            var guard = new ForeignIdGuard(region.System, type);
-            await region.Caller.CountAsync(subject, () => guard.RequireOwnAsync(id, cancellationToken))
-                .ConfigureAwait(false);
             await region.Caller.CountAsync(subject, () => RaftPersistence.Get(region.System)
                     .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken))
                 .ConfigureAwait(false);

@@ -27,8 +27,8 @@ internal sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterR
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 
     /// <summary>
-    /// The host of a connected client of an earlier release, which that actor also sets; null if there is none.
-    /// Not on the wire.
+    /// The host of a connected client of an earlier release, which that actor also sets; null if there is
+    /// none. Not on the wire.
     /// </summary>
     internal string? OldClient { get; init; }
 }

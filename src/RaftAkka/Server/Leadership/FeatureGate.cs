@@ -81,7 +81,8 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, Lev
     {
         CommandBatch.TryDecode(propose.Payload, out var batch);
         var levels = server.Parts.Features!.Value.Levels;
-        var causes = batch!.Commands.Where(command => MachineFeatures.LevelOf(levels, command.Body.Span) > level);
+        var causes = batch!.Commands.Where(
+            command => MachineFeatures.LevelOf(levels, command.Body.Span) > level);
         sender.Tell(new ProposalRefused(propose.Batch, RefusalReason.Malformed, server.View.Current, facts)
         {
             Causes = [.. causes.Take(WireLimits.CausesMax).Select(command => command.Sequence)],

@@ -19,7 +19,7 @@ internal sealed class LevelAdoption(ServerContext server, Followers followers, A
     // it waits for no silent member or client. Null while the state lags. A log's first entry is no command.
     private bool? _wasEmpty = server.State.Log.Last.Index.Value <= 1 ? true : null;
 
-    /// <summary>Whether the state lacks entries of earlier leaders, which may have adopted the level.</summary>
+    /// <summary>Whether the state lacks entries of earlier terms, which may adopt the level.</summary>
     public bool IsStateBehind =>
         !ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term);
 
@@ -45,7 +45,7 @@ internal sealed class LevelAdoption(ServerContext server, Followers followers, A
         return new LevelStatus(level, isAdopted, isAdopted ? "" : ObstacleTo(level, oldClient) ?? "");
     }
 
-    /// <summary>Says who holds up a level that is not adopted yet, and what to do; null if nobody does.</summary>
+    /// <summary>Says who holds up the adoption of a level, and what to do; null if nobody does.</summary>
     /// <param name="level">A level that the oldest supported release lacks.</param>
     /// <param name="oldClient">As <see cref="AskStatus.OldClient"/>.</param>
     public string? ObstacleTo(byte level, string? oldClient)

@@ -50,7 +50,7 @@ internal sealed class ServerContext(
     /// <summary>The calendar time, for people and state machines. Nothing in Raft depends on it.</summary>
     public DateTimeOffset CalendarTime => clock.Now;
 
-    /// <summary>The feature level that this server offers: its machine's, unless it holds that back.</summary>
+    /// <summary>The machine's feature level, unless this server holds that back.</summary>
     public byte FeatureLevel => settings.HoldsFeatureLevel && parts.Journal is { } journal
         ? Math.Max(journal.FeatureLevelMin, journal.FeatureLevelOfState)
         : parts.FeatureLevel;

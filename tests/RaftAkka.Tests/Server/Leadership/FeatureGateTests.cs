@@ -279,7 +279,8 @@ public sealed class FeatureGateTests : ServerStory
     {
         Proposes(0, 3);
         var refused = Cora.Hears<ProposalRefused>();
-        Assert.Equal((RefusalReason.Malformed, new SequenceNumber(2)), (refused.Reason, refused.Causes.Single()));
+        Assert.Equal(RefusalReason.Malformed, refused.Reason);
+        Assert.Equal([new SequenceNumber(2)], refused.Causes);
         Assert.Contains($"feature level 3 yet: {obstacle}", refused.Facts, StringComparison.Ordinal);
         Assert.StartsWith(obstacle, Status().Level!.Obstacle, StringComparison.Ordinal);
     }
