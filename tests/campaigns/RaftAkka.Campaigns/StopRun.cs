@@ -41,7 +41,7 @@ internal static class StopRun
         var setup = new DeploySetup(folder, DeploySetup.OnLoopback()[..DeploySetup.Servers]);
         using var service = new SlowService();
         setup = setup.AsTemplate().WithVariables("Jobs=false", service.Variable);
-        if (hasHeaders) setup = setup.WithVariables(DeploySetup.HeadersVariable);
+        if (hasHeaders) setup = setup.WithVariables(DeploySetup.HeadersVariable) with { Downgrades = true };
         await using var campaign = new StopCampaign(setup, hasHeaders);
         var verdicts = new List<CounterVerdict>();
         try

@@ -24,6 +24,9 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
 
     public const string UserHeader = "User";
 
+    // See build-upgrade.sh.
+    private const int ReleaseWith080 = 3;
+
     private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
 
     private const string SleepingScheduler =
@@ -51,6 +54,9 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
 
     /// <summary>Settings that differ from the defaults.</summary>
     public string? Hocon { get; init; }
+
+    /// <summary>Whether the copies must be able to return to a release that is built with 0.8.0.</summary>
+    public bool Downgrades { get; init; }
 
     /// <summary>A folder of builds, in place of the one that the variable <c>WALLETS</c> names.</summary>
     public string? Builds { get; init; }
@@ -113,7 +119,8 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
         // The upgrades from 0.8.0, which does not know the permit, have several servers on loopback.
         var needsPermit = Hosts.Count == 1 || !Hosts[0].Cluster.StartsWith("127.", StringComparison.Ordinal);
         var section = $"akka.raft-cluster {{ require-tls = off\n{(needsPermit ? Permit.Hocon : "")} }}";
-        string[] hocon = ["--Hocon", $"{section}\n{Hocon}"];
+        var hold = Downgrades && release > ReleaseWith080 ? "akka.raft-cluster.hold-feature-level = on" : "";
+        string[] hocon = ["--Hocon", $"{section}\n{hold}\n{Hocon}"];
         string[] additions = adds.Length == 0 ? [] : ["--Adds", string.Join(',', adds)];
         return
         [

@@ -26,7 +26,7 @@ internal sealed class MessageCluster : IDisposable
     {
         var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
             .Select(host => host with { Prefix = ["env", .. Variables, .. variables] });
-        _setup = new DeploySetup(folder, [.. hosts]);
+        _setup = new DeploySetup(folder, [.. hosts]) { Downgrades = true };
         _copies = new(_setup);
     }
 
