@@ -16,8 +16,8 @@ internal static class CopyVerbs
     public static Verb Export(ToolConsole console) => Make(
         console, "export",
         "Exports the journal to a new file of JSON lines. The file contains all events, snapshots, reminders "
-            + "and projections, and the highest sequence number of each persistence id. If the journal "
-            + "changes during the export, the command fails and leaves no file.",
+            + "and projections, the catalog, and the highest sequence number of each persistence id. If the "
+            + "journal changes during the export, the command fails and leaves no file.",
         (journal, path, stop) =>
         {
             using var file = new ExportFile(path);

@@ -44,6 +44,7 @@ internal static class JournalProgram
                 new RestoreVerb(console).Make(), DirectoryVerbs.Recover(console),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
+                new CatalogVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),
                 SecretVerb.Make(console, Name), CertificateVerbs.Make(console, Name),

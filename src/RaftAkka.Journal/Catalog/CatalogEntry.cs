@@ -41,7 +41,7 @@ internal sealed record CatalogEntry(string Name, ReadOnlyMemory<byte> Value)
 
             all.Add(new CatalogEntry(Encoding.UTF8.GetString(name), fields.BytesOf(bytes, ValueBytesMax))
             {
-                Revision = fields.Number(),
+                Revision = fields.Number(Gaps.OffsetMax),
                 Offset = fields.Number(),
             });
         }

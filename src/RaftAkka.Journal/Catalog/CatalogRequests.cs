@@ -14,6 +14,9 @@ internal sealed record ChangeCatalog(ReadOnlyMemory<byte> Entries) : JournalComm
 
     /// <summary>Whether an entry that exists stays as it is.</summary>
     public bool KeepsExisting { get; init; }
+
+    /// <summary>Whether the entries are imported, and keep their revisions and offsets.</summary>
+    public bool IsImport { get; init; }
 }
 
 /// <summary>The catalog has another revision than the command names.</summary>

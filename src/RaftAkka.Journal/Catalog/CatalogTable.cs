@@ -54,7 +54,10 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
             byte[] key = [.. HeadKey, .. Encoding.UTF8.GetBytes(entry.Name)];
             if (change.KeepsExisting && state.Find(key) is not null) continue;
 
-            var stamped = entry with { Revision = next.Revision, Offset = counters.LastOffset };
+            var stamped = change.IsImport
+                ? entry
+                : entry with { Revision = next.Revision, Offset = counters.LastOffset };
+            next = next with { Revision = Math.Max(next.Revision, stamped.Revision) };
             state.Put(key, stamped.WriteTo(value.Clear()).Written);
         }
 

@@ -13,6 +13,7 @@ internal static class CatalogFrames
         {
             N1 = change.Revision + 1 ?? 0,
             N2 = change.KeepsExisting ? 1 : 0,
+            N3 = change.IsImport ? 1 : 0,
             Data = change.Entries,
         },
         ReadCatalog read => new(FrameKind.ReadCatalog, Source.Id, read.After),
@@ -26,6 +27,7 @@ internal static class CatalogFrames
         {
             Revision = frame.N1 > 0 ? frame.N1 - 1 : null,
             KeepsExisting = frame.N2 > 0,
+            IsImport = frame.N3 > 0,
         },
         FrameKind.ReadCatalog => new ReadCatalog(After: frame.Name),
         _ => null,

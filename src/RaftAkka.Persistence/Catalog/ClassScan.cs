@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Catalog;
 /// </summary>
 internal sealed class ClassScan(JournalClient journal, TimeProvider time)
 {
-    private const string Name = "scan";
+    public const string Name = "scan";
 
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Patience = 4 * SaveInterval;

@@ -29,6 +29,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     // Likewise for releases up to 0.7.0, and headers.
     private const int VersionWithHeaders = 4;
 
+    // Likewise for releases up to 0.8.0, and the catalog.
+    private const int VersionWithCatalog = 5;
+
     private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
         : throw new InvalidOperationException($"{path} exists. Nothing was copied. Choose another name.");
 
@@ -48,9 +51,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             .ToBlockingEnumerable().GetEnumerator();
         var number = 0L;
         if (Next() is not RawHeader { Format: Kind, Version: >= FirstVersion } header
-            || header.Version > VersionWithHeaders)
+            || header.Version > VersionWithCatalog)
             throw Invalid(
-                $"expected the header of version {FirstVersion} to {VersionWithHeaders} of the format");
+                $"expected the header of version {FirstVersion} to {VersionWithCatalog} of the format");
 
         while (true)
         {
@@ -62,6 +65,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
                 throw Invalid(
                     $"version {header.Version} of the format has no "
                     + (record.HasHeaders() ? "headers"
+                        : record is RawCatalogEntry ? "catalog"
                         : record is RawAggregate ? "aggregates" : "command ids"));
 
             yield return record;
@@ -125,6 +129,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     private static int VersionFor(RawRecord record) => record switch
     {
+        RawCatalogEntry => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,
         RawEvent { CommandId: not null } => VersionWithIds,

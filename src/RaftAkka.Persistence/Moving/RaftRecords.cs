@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
@@ -16,8 +17,14 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     private const int BatchBytes = 256 * 1024;
     private const int CallsAtOnce = 16;
 
+    // Each instance that starts changes the catalog, also the one that copies, and that must not fail a copy.
+    // So a source's catalog is read once, and a target's counts only as far as this copy has written it.
+    private readonly List<RawCatalogEntry> _importedCatalog = [];
+    private IEnumerable<RawCatalogEntry>? _exportedCatalog;
+
     private long _lastOffset;
     private bool _getsHeaders;
+    private bool _getsCatalog;
 
     public IEnumerable<RawRecord> Export() => Events().Concat(Snapshots());
 
@@ -46,6 +53,11 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             foreach (var (key, value) in pairs) yield return new RawProjection(key, value);
         for (var pairs = ViewsAfter([]); pairs is [.., var last]; pairs = ViewsAfter(last.Key))
             foreach (var (key, value) in pairs) yield return new RawView(key, value);
+
+        var catalog = isImport
+            ? _importedCatalog
+            : _exportedCatalog ??= Wait(RawCatalogEntry.ReadAllAsync(client));
+        foreach (var entry in catalog) yield return entry;
     }
 
     public IEnumerable<RawRecord> Snapshots(bool isImport = false)
@@ -63,6 +75,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         {
             Encode(record);
             _getsHeaders |= record.HasHeaders();
+            _getsCatalog |= record is RawCatalogEntry;
             return record;
         }
         catch (Exception e) when (e is ArgumentException or InvalidDataException)
@@ -75,9 +88,10 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     {
         // A copy has admitted all records by now, so older servers refuse it before they store any.
         if (_getsHeaders) Execute(new AdoptHeaders());
+        if (_getsCatalog) Execute(new AdoptCatalog());
 
         using Packer items = new(), reminders = new(), projections = new(), views = new();
-        using Packer commandIds = new(), keys = new();
+        using Packer commandIds = new(), keys = new(), catalog = new();
         var (saves, edits) = (new List<Task>(), 0);
         var (isLocked, offset, bytes) = (false, 0L, 0L);
         foreach (var record in records)
@@ -97,6 +111,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             if (record is RawEvent { CommandId: { } commandId } stored)
                 commandIds.Number(stored.Offset).Text(commandId);
             if (record is RawReminder) edits++;
+            if (record is RawCatalogEntry entry) _importedCatalog.Add(entry);
             offset = (record as RawEvent)?.Offset ?? (record as RawLastOffset)?.Offset ?? offset;
             if (record is RawGap gap) Flush(gap);
         }
@@ -109,6 +124,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             RawProjection => projections,
             RawView => views,
             RawAggregate => keys,
+            RawCatalogEntry => catalog,
             _ => items,
         };
 
@@ -128,6 +144,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             views.Clear();
             if (keys.Length > 0) Execute(new ImportKeys(keys.ToArray()));
             keys.Clear();
+            if (catalog.Length > 0) Execute(new ChangeCatalog(catalog.ToArray()) { IsImport = true });
+            catalog.Clear();
             (saves, items.Length, reminders.Length, projections.Length, edits, bytes) = ([], 0, 0, 0, 0, 0);
         }
     }
@@ -159,6 +177,10 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         {
             aggregate.WriteTo(item);
             limit -= BatchBytes;
+        }
+        else if (record is RawCatalogEntry entry)
+        {
+            entry.WriteTo(item);
         }
         else if (record is RawView view)
         {

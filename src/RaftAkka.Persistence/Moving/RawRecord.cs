@@ -16,7 +16,7 @@ namespace RaftAkka.Persistence.Moving;
 [JsonDerivedType(typeof(RawHeader), "header"), JsonDerivedType(typeof(RawEnd), "end")]
 [JsonDerivedType(typeof(RawGap), "gap"), JsonDerivedType(typeof(RawReminder), "reminder")]
 [JsonDerivedType(typeof(RawProjection), "projection"), JsonDerivedType(typeof(RawView), "view")]
-[JsonDerivedType(typeof(RawAggregate), "aggregate")]
+[JsonDerivedType(typeof(RawAggregate), "aggregate"), JsonDerivedType(typeof(RawCatalogEntry), "catalog")]
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.

@@ -16,6 +16,7 @@ public sealed class FormatSamples : IDisposable
     [
         $"{ThisBuild}/target", $"{ThisBuild}/journal-views", $"{ThisBuild}/typed-fields",
         $"{ThisBuild}/journal-typed", $"{ThisBuild}/journal-decisions", $"{ThisBuild}/journal-headers",
+        $"{ThisBuild}/journal-catalog",
     ];
 
     public static IEnumerable<string> All =>

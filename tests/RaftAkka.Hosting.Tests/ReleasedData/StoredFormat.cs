@@ -21,6 +21,7 @@ internal sealed record StoredFormat(
     private const string CommandIds = "1783075d/journal-command-ids";
     private const string Decisions = "4fad736b/journal-decisions";
     private const string Headers = "513d23fc/journal-headers";
+    private const string Catalog = $"{FormatSamples.ThisBuild}/journal-catalog";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";
@@ -48,15 +49,15 @@ internal sealed record StoredFormat(
             First, Etcd, EtcdUsers),
         new(
             "request to a journal", ["RequestFrame"], bytes => bytes.JournalRequests,
-            FirstJournal, Shop, Views, null, CommandIds, Decisions, Headers),
+            FirstJournal, Shop, Views, null, CommandIds, Decisions, Headers, Catalog),
         new(
             "state of a journal", ["Counters"], bytes => bytes.JournalStates,
-            FirstJournal, Shop, Views, null, CommandIds, Decisions, Headers),
+            FirstJournal, Shop, Views, null, CommandIds, Decisions, Headers, Catalog),
         new("content of an event", ["EventEncoder"], bytes => bytes.Events, FirstJournal, Headers),
         new("content of a snapshot", ["SnapshotCalls"], bytes => bytes.ActorSnapshots, FirstJournal),
         new(
             "export of a journal", ["ExportFile"], bytes => bytes.Exports,
-            Shop, CommandIds, Decisions, Headers),
+            Shop, CommandIds, Decisions, Headers, Catalog),
         new("piece of a log", ["LogPiece"], bytes => bytes.Pieces, "460a43d6/target"),
         new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views),
         new("typed envelope", ["Envelope"], bytes => bytes.Envelopes, Typed),

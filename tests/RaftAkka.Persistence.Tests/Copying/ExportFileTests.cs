@@ -164,7 +164,7 @@ public sealed class ExportFileTests : Moving
     [InlineData("\"tags\":[]", "\"tags\":[null]", "is invalid")]
     [InlineData("\"writer\"", "\"author\"", "Line 2")]
     [InlineData("{\"type\":\"lastOffset\",\"offset\":2}\n", "", "too low. Correct it. Nothing was copied")]
-    [InlineData("\"version\":1", "\"version\":5", "version 1 to 4")]
+    [InlineData("\"version\":1", "\"version\":6", "version 1 to 5")]
     [InlineData("\"writer\"", "\"headers\":{\"a\":\"b\"},\"writer\"", "has no headers")]
     [InlineData("\"writer\"", "\"headers\":{\"a\":null},\"writer\"", "lacks its name or its value")]
     [InlineData("\"writer\"", "\"headers\":{\"a\":\"b\",\"a\":\"c\"},\"writer\"", "Line 2")]

@@ -145,6 +145,8 @@ public sealed class RequestBytesTests
         (new AdoptCatalog(), "4A08 7200 00 0000000000"),
         (new ChangeCatalog(CatalogEntry.Encode([new("n", Data)])) { Revision = 2, KeepsExisting = true },
             "4A08 7300 00 0301000000 016E 01DD 0000"),
+        (new ChangeCatalog(CatalogEntry.Encode([new("n", Data) { Revision = 2, Offset = 3 }]))
+            { IsImport = true }, "4A08 7300 00 0000010000 016E 01DD 0203"),
         (new ReadCatalog(After: N), "4A08 7400 016E 0000000000"),
     ];
 

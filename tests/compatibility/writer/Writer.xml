@@ -36,6 +36,7 @@
              Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Decisions')
                         And !Exists('$(ReleaseSources)/src/RaftAkka.Journal')" />
     <Compile Remove="Since513d23fc/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />
+    <Compile Remove="SinceCatalog/**" Condition="!Exists('$(ReleaseSources)/src/RaftAkka.Journal/Catalog')" />
     <!-- For the host of aggregates. -->
     <FrameworkReference Include="Microsoft.AspNetCore.App"
                         Condition="Exists('$(ReleaseSources)/src/RaftAkka.Persistence/Headers')" />

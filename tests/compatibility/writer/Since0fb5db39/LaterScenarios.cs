@@ -43,6 +43,9 @@ internal static class LaterScenarios
 #if !RELEASE_4FAD736B
         WithHeaders.Scenario,
         Meters.Scenario,
+#if !RELEASE_513D23FC
+        WithCatalog.Scenario,
+#endif
 #endif
 #endif
 #endif
