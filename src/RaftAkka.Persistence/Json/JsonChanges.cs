@@ -18,7 +18,7 @@ internal static class JsonChanges
 
         throw new SerializationException(
             $"Akka's JSON reads {member} back as another value. It leaves out false, 0 and null, so give a "
-            + "member with an initializer [DefaultValue] with that value. Also give each member a public "
+            + "member with an initializer [DefaultValue] with that value. Also give each member a "
             + "setter or a constructor's parameter, and a declared type other than object. Put a single "
             + "id or enum into a record. Typed values need none of this.");
     }

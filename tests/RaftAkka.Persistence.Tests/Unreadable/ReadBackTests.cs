@@ -60,7 +60,7 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
             new Box(new SignedUp { Language = null }), "Box.Content.Language", Default),
         ["a single id"] = (Guid.Empty, "a Guid", "record"),
         ["a single enum"] = (DayOfWeek.Monday, "a DayOfWeek", "record"),
-        ["a private setter"] = (Closed.With(3), "Closed.Count", "setter"),
+        ["no setter"] = (Closed.With(3), "Closed.Count", "setter"),
         ["a JsonElement"] = (new Raw(Element), "the member Data of", "GetRawText()"),
         ["a JsonElement as an object"] = (
             new Box(new Dictionary<string, object> { ["a"] = Element }), "Content.a of", "GetRawText()"),
@@ -88,6 +88,30 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
             Assert.Equal(first.Message, second.Message);
             Assert.All(Readable, readable => Check(guard, readable));
         }
+    }
+
+    [Fact]
+    public void Everyday_values_are_not_refused()
+    {
+        var noon = new DateTime(2027, 1, 8, 12, 0, 0, DateTimeKind.Utc).AddTicks(1);
+        object[] values =
+        [
+            Hold(noon), Hold(DateTime.SpecifyKind(noon, DateTimeKind.Local)), Hold(default(DateTime)),
+            Hold(new DateTimeOffset(noon).ToOffset(TimeSpan.FromHours(2))), Hold(DateOnly.MaxValue),
+            Hold(TimeOnly.MaxValue), Hold(TimeSpan.MaxValue), Hold(Guid.AllBitsSet), Hold(DayOfWeek.Sunday),
+            Hold(1.50m), Hold(0.00m), Hold(10m), Hold(0.1f), Hold(double.NaN), Hold(-0.0), Hold((int?)0),
+            Hold(ulong.MaxValue), Hold(""), Hold('a'), Hold(new Uri("urn:shop:1")), Hold("ab"u8.ToArray()),
+            Hold((1, "a")), Hold(Gift.ToHashSet()), Hold(Gift.ToImmutableHashSet()),
+            Hold(Gift.ToImmutableArray()), Hold(ActorRefs.Nobody),
+            Hold(Gift.ToList().AsReadOnly()), Hold<IEnumerable<string>>(Gift), Hold(new Queue<string>(Gift)),
+            Hold(Gift.ToDictionary(label => label, StringComparer.Ordinal)), Hold(new Version(1, 2)),
+            Hold(serializers.System.DeadLetters), Hold(Akka.Util.Option<int>.None),
+            new Priced(10), Guarded.With(3),
+        ];
+
+        Assert.All(values, value => Check(NewGuard(), value));
+
+        static Holding<T> Hold<T>(T value) => new(value);
     }
 
     [Fact]
@@ -162,9 +186,30 @@ public sealed class ReadBackTests(ReadBackTests.Serializers serializers)
 
     private sealed class Closed
     {
+        public Closed()
+        {
+        }
+
+        private Closed(int count) => Count = count;
+
+        public int Count { get; }
+
+        public static Closed With(int count) => new(count);
+    }
+
+    // Unlike plain Json.NET, Akka calls private setters.
+    private sealed class Guarded
+    {
         public int Count { get; private set; }
 
-        public static Closed With(int count) => new() { Count = count };
+        public static Guarded With(int count) => new() { Count = count };
+    }
+
+    private sealed record Holding<T>(T Value);
+
+    private sealed record Priced(decimal Net)
+    {
+        public decimal Gross { get; } = Net * 1.19m;
     }
 
     private sealed class Stop
