@@ -57,7 +57,8 @@ internal sealed class ImmutableState(Assembly[] own)
 
         if (type == typeof(object) || type.WithBases().Any(one => one.IsOfDotNet() && IsMutableOfDotNet(one)))
             return $"{path} is a {type.Display()}. Use a record, an immutable collection such as "
-                + "ImmutableList, or a read-only interface such as IReadOnlyList";
+                + "ImmutableList, or a read-only interface such as IReadOnlyList. If a private field holds "
+                + "it and nothing changes it, mark that field with [AllowNonDeterministic]";
 
         var parts = type.GenericTypeArguments.Select(argument => (Type: argument, Path: $"{path}[]"));
         if (!type.IsOfDotNet())
@@ -88,15 +89,15 @@ internal sealed class ImmutableState(Assembly[] own)
     }
 
     // An immutable type of a library may have private caches, so only its public surface counts. The
-    // application marks such a cache of its own.
+    // application marks such a cache of its own. The field of an F# record ends in @, and is never readonly.
     private IEnumerable<(string Name, Type Type, bool IsWritable)> MembersOf(Type type) =>
         from field in Immutability.FieldsOf(type)
-        let name = MemberFinder.NameOf(field)
+        let name = MemberFinder.NameOf(field).TrimEnd('@')
         let property = Array.Find(type.GetProperties(), one => Construction.AreAlike(one.Name, name))
         let assembly = field.DeclaringType!.Assembly
         let isVisible = field.IsPublic
             || ((own.Contains(assembly) || ApplicationBuild.IsProject(assembly))
-                && !ReplayedCode.IsExempt(field))
+                && !ReplayedCode.IsExempt(field) && !field.Name.EndsWith('@'))
         where isVisible || property is not null
         select isVisible
             ? (name, field.FieldType, !field.IsInitOnly)

@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Reflection.Emit;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Util.Internal;
@@ -61,9 +63,27 @@ public sealed class ReplayCheckTests
     [Fact]
     public void A_referenced_project_belongs_to_the_application_and_no_package_does()
     {
-        Assert.True(ApplicationBuild.IsProject(System.Reflection.Assembly.Load("Shop")));
+        Assert.True(ApplicationBuild.IsProject(Assembly.Load("Shop")));
         Assert.False(ApplicationBuild.IsProject(typeof(AtomicCounter).Assembly));
         Assert.False(ApplicationBuild.IsProject(typeof(Aggregate).Assembly));
+    }
+
+    [Fact]
+    public void A_record_of_FSharp_is_immutable_unless_a_member_is_mutable()
+    {
+        ImmutableState.Require(typeof(Counting), RecordOfFSharp(FieldAttributes.Assembly), []);
+
+        Assert.Throws<InvalidOperationException>(
+            () => ImmutableState.Require(typeof(Counting), RecordOfFSharp(FieldAttributes.Public), []));
+
+        // F# makes only the field of a mutable member public.
+        static Type RecordOfFSharp(FieldAttributes access)
+        {
+            var record = AssemblyBuilder.DefineDynamicAssembly(new("Domain"), AssemblyBuilderAccess.Run)
+                .DefineDynamicModule("Domain").DefineType("Stock", TypeAttributes.Sealed);
+            record.DefineField("Count@", typeof(int), access);
+            return record.CreateType();
+        }
     }
 
     internal static string? RefusalOf(Type aggregate, InputValues? values = null)
