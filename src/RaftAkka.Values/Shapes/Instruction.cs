@@ -55,6 +55,17 @@ internal sealed record Instruction(MethodBase Method, int Offset, OpCode Code, R
         }
     }
 
+    /// <summary>How many operands it takes. A behaviour's name lists them, as Popref_pop1 does.</summary>
+    public int Pops => Called is { } called
+        ? called.GetParameters().Length + (called.IsStatic || Code == OpCodes.Newobj ? 0 : 1)
+        : Code.StackBehaviourPop is StackBehaviour.Pop0 ? 0
+        : $"{Code.StackBehaviourPop}".Count('_') + 1;
+
+    /// <summary>Whether it leaves a result on the stack.</summary>
+    public bool Pushes => Called is MethodInfo called
+        ? called.ReturnType != typeof(void)
+        : Code.StackBehaviourPush is not (StackBehaviour.Push0 or StackBehaviour.Varpush);
+
     private int Token => BinaryPrimitives.ReadInt32LittleEndian(Operand.Span);
 
     private int Index => Operand.Length switch

@@ -29,16 +29,6 @@ internal sealed class LaterStores(List<Instruction> body, Instruction start)
         ? step.Member!.HasSameMetadataDefinitionAs(field)
         : step.Called is MethodInfo { IsStatic: false } called && MethodBodies.Writes(called, field);
 
-    // The name of a behaviour lists its operands, as Popref_pop1 does.
-    private static int PopsOf(Instruction step) => step.Called is { } called
-        ? called.GetParameters().Length + (called.IsStatic || step.Code == OpCodes.Newobj ? 0 : 1)
-        : step.Code.StackBehaviourPop is StackBehaviour.Pop0 ? 0
-        : $"{step.Code.StackBehaviourPop}".Count('_') + 1;
-
-    private static bool Pushes(Instruction step) => step.Called is MethodInfo called
-        ? called.ReturnType != typeof(void)
-        : step.Code.StackBehaviourPush is not (StackBehaviour.Push0 or StackBehaviour.Varpush);
-
     // The variables of an async method, and those that a lambda uses, are fields of the compiler's classes.
     private static ulong VariableOf(Instruction step) => step switch
     {
@@ -51,7 +41,7 @@ internal sealed class LaterStores(List<Instruction> body, Instruction start)
     private IEnumerable<Place> After(Place place, FieldInfo field)
     {
         var (step, stack, variables) = (Steps[place.Offset], place.Stack, place.Variables);
-        var (pops, top, variable) = (PopsOf(step), stack & 1, VariableOf(step));
+        var (pops, top, variable) = (step.Pops, stack & 1, VariableOf(step));
         if (pops > 0 && ((stack >> (pops - 1)) & 1) == 1 && Sets(step, field)) return [];
 
         // An await that suspends the method continues like one that does not.
@@ -59,7 +49,7 @@ internal sealed class LaterStores(List<Instruction> body, Instruction start)
 
         stack >>= pops;
         if (step.Code == OpCodes.Dup) stack = (stack << 2) | (top * 3);
-        else if (!Pushes(step)) variables = top == 1 ? variables | variable : variables & ~variable;
+        else if (!step.Pushes) variables = top == 1 ? variables | variable : variables & ~variable;
         else if ((variables & variable) != 0 || (IsOwnObject && step.Code == OpCodes.Ldarg_0))
             stack = (stack << 1) | 1;
         else stack <<= 1;

@@ -45,7 +45,7 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         .Where(use => VaryingValues.IsSource(use.Used) && !IsExempt(use.Used))
         .Select(use => $"{owner.Display()} is not deterministic: {Describe(use.User)} uses "
             + $"{VaryingValues.NameOf(use.Used)}, so each instance and each replay gets another result. "
-            + $"{cure} If the value only goes into a log or a metric, mark its method or member with "
+            + $"{cure} If no result depends on the value, mark its method or member with "
             + "[AllowNonDeterministic].")
         .FirstOrDefault();
 
@@ -61,8 +61,13 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         ? MemberFinder.NameOf(field) == property.Name
         : property.GetAccessors(nonPublic: true).Any(member.HasSameMetadataDefinitionAs);
 
-    private static bool IsLogger(Type type) =>
-        type.GetInterfaces().Any(one => one.Name is "ILogger" or "ILoggingAdapter");
+    // The time in an exception or in a log line reaches no state.
+    private static bool OnlyReports(Type type) =>
+        type.IsAssignableTo(typeof(Exception)) || TelemetryFlow.IsLogger(type);
+
+    private static bool IsOnlyForTelemetry(List<Instruction> body, Instruction step) =>
+        VaryingValues.IsSource(step.Member!) && step.Pushes && !new TelemetryFlow(
+            body, helper => BodyOf(helper) == helper ? InstructionsOf(helper) : []).Escapes(step);
 
     private static List<Instruction> InstructionsOf(MethodBase method)
     {
@@ -98,7 +103,7 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         where called.DeclaringType is { IsArray: false }
             && (_own.Contains(called.Module.Assembly) || ApplicationBuild.IsProject(called.Module.Assembly))
         let method = OverrideOf(called, caller)
-        where !IsExempt(method) && !IsLogger(method.DeclaringType!)
+        where !IsExempt(method) && !OnlyReports(method.DeclaringType!)
         select (MethodBase)method.DeclaringType!.Definition().GetMemberWithSameMetadataDefinitionAs(method);
 
     // Only the owner's class is known. An override that calls its own slot calls its base.
@@ -130,7 +135,7 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
             if (isChained) isSkipped = false;
             else if (method is ConstructorInfo && (isStore || used.Name is ['s', 'e', 't', '_', ..]))
                 isSkipped = IsExempt(used) || (used is FieldInfo field && IsOverwritten(field));
-            if (isSkipped) continue;
+            if (isSkipped || IsOnlyForTelemetry(body, step)) continue;
 
             yield return new CodeUse(method, used, isStore);
             if (used is not ConstructorInfo made || depth == ConstructorDepthMax) continue;
