@@ -66,7 +66,6 @@ public sealed class RaftViews : IExtension
         mistakes.AddRange(VaryingHandler.MistakesOf(typeof(THandler), typeof(TContext), _system));
         SettingRules.Require($"The view '{MessageText.Line(name)}'", mistakes);
         contexts.CompleteModel();
-        var culture = new ViewCulture();
 
         var plugin = options.JournalPluginId;
         var connection = JournalConnection.Of(_system, plugin);
@@ -92,8 +91,7 @@ public sealed class RaftViews : IExtension
             AcceptsGaps = options.AcceptsGaps,
             Folder = Path.GetFullPath(folder),
             Disk = new ViewDisk(Path.GetFullPath(folder), () => connection.Server),
-            Layout = contexts.LayoutOf(options, code, culture),
-            Culture = culture,
+            Layout = contexts.LayoutOf(options, code),
             Journal = () => connection.Client,
             CopyIdNow = stored => CopyOwner.IdFor(stored, connection.Server),
             Contexts = contexts.NewWriter,
@@ -114,7 +112,7 @@ public sealed class RaftViews : IExtension
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(
-            new QuerySource(name, culture, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
+            new QuerySource(name, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
     }
 
     /// <summary>Waits until this instance's file has all events that the journal has now.</summary>

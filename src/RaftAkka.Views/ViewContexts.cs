@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Typed;
 using RaftAkka.Typed.Code;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Models;
@@ -39,6 +40,8 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
             || !options.ParameterType.IsAssignableFrom(typeof(DbContextOptions<TContext>)))
             return [$"{name} needs one public constructor, which takes only DbContextOptions<{name}>."];
 
+        // This creates the model, whose defaults and seed data become rows.
+        using var culture = InvariantScope.Enter();
         using var connection = new SqliteConnection();
         using var context = NewWithoutFile(connection);
         if (context.Database.GetDbConnection() != connection || connection.ConnectionString.Length > 0)
@@ -57,7 +60,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         options.EventTypes);
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
-    public FileLayout LayoutOf(ViewOptions options, CodeHash code, ViewCulture culture) => _model!.LayoutWith(
+    public FileLayout LayoutOf(ViewOptions options, CodeHash code) => _model!.LayoutWith(
     [
         new("the format of RaftAkka's files", [$"{FileFormat}"]),
         new("the code that computes its rows", [code.Text]),
@@ -66,7 +69,6 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         new("IdPrefixes or Tag", [Convert.ToHexString(options.Selection.Encode())]),
         new(nameof(options.EventTypes), AsSet(options.EventTypes.Select(type => $"{type}"))),
         new(nameof(options.EventManifests), AsSet(options.EventManifests)),
-        new("the culture", [culture.Description]),
     ]);
 
     /// <summary>
@@ -75,6 +77,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     /// </summary>
     public void CompleteModel()
     {
+        using var culture = InvariantScope.Enter();
         using var connection = new SqliteConnection();
         using var context = NewWithoutFile(connection);
         lock (Factory) context.Model.GetRelationalModel();
@@ -98,8 +101,10 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     private static IEnumerable<string> AsSet(IEnumerable<string> names) =>
         names.Distinct().Order(StringComparer.Ordinal);
 
-    // Libraries such as linq2db need EF Core's own services, so no context gets more than interceptors.
-    private static DbContextOptionsBuilder<TContext> NewOptions() => new();
+    // Libraries such as linq2db need EF Core's own services, so no context replaces one of those.
+    private static DbContextOptionsBuilder<TContext> NewOptions() =>
+        new((DbContextOptions<TContext>)new DbContextOptions<TContext>()
+            .WithExtension(new InvariantConvention()));
 
     private TContext NewWithoutFile(SqliteConnection connection) =>
         Factory.Value(services, [NewOptions().UseSqlite(connection).Options]);

@@ -58,11 +58,13 @@ public abstract class Aggregate<TState> : Aggregate
     internal override object Fold(object state, object stored)
     {
         Handlers.Close();
+        using var culture = InvariantScope.Enter();
         return Apply((TState)state, stored) ?? throw new InvalidOperationException(
             $"Apply has returned null for a {stored.GetType().Display()}. Return the next state.");
     }
 
     /// <summary>Returns the state after an event. It must depend on nothing but its arguments.</summary>
+    /// <remarks>It runs in the invariant culture.</remarks>
     /// <seealso cref="AllowNonDeterministicAttribute"/>
     protected abstract TState Apply(TState state, object stored);
 

@@ -24,6 +24,15 @@ internal static class VaryingValues
         _ => used.DeclaringType == typeof(RandomNumberGenerator),
     };
 
+    /// <summary>Whether a member reads a fraction from text, and takes no culture.</summary>
+    public static bool ParsesInCurrentCulture(MemberInfo used) => used is MethodInfo method
+        && (method.DeclaringType == typeof(Convert)
+            ? method.Name is "ToDecimal" or "ToDouble" or "ToSingle"
+                && method.GetParameters()[0].ParameterType == typeof(string)
+            : method.Name is "Parse" or "TryParse"
+                && Type.GetTypeCode(method.DeclaringType) is >= TypeCode.Single and <= TypeCode.Decimal)
+        && !method.GetParameters().Any(one => one.ParameterType == typeof(IFormatProvider));
+
     public static string NameOf(MemberInfo source) => source is ConstructorInfo
         ? $"new {source.DeclaringType!.Name}()"
         : $"{source.DeclaringType!.Name}.{source.Name.Replace("get_", "", StringComparison.Ordinal)}";

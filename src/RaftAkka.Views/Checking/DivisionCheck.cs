@@ -1,3 +1,4 @@
+using RaftAkka.Typed;
 using RaftAkka.Views.Following;
 
 namespace RaftAkka.Views.Checking;
@@ -18,7 +19,7 @@ internal sealed class DivisionCheck(ViewPlan view, GivenEvents events)
         // The application's context must not run on the test's synchronization context.
         await view.LeaveThread();
         stop.ThrowIfCancellationRequested();
-        view.Culture.Enter();
+        using var culture = InvariantScope.Enter();
         var plan = view with
         {
             Limits = view.Limits with { MinBackoff = TimeSpan.Zero },

@@ -43,8 +43,6 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required FileLayout Layout { get; init; }
 
-    public required ViewCulture Culture { get; init; }
-
     public required Func<JournalClient> Journal { get; init; }
 
     /// <summary>Turns the id in the folder into the one that names this process's server.</summary>

@@ -2,6 +2,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Telemetry;
+using RaftAkka.Typed;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Reading;
 
@@ -40,7 +41,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        plan.Culture.Enter();
+        using var culture = InvariantScope.Enter();
         var reporting = _reporter.RunAsync(stop);
         await KeepFileAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _allowsDeletes.TrySetCanceled(stop);

@@ -38,6 +38,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
     public string Of(object? value)
     {
         if (value is null) return "null";
+        if (value is IWrapsConverter wrapper) return Of(wrapper.Inner);
         if (OfSimple(value) is { } simple) return simple;
         if (!_open.Add(value)) return "cycle";
 

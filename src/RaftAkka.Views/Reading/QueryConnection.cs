@@ -4,6 +4,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using RaftAkka.Typed;
 using RaftAkka.Views.Files;
 using SQLitePCL;
 
@@ -57,11 +58,18 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     public override SqliteTransaction BeginTransaction(IsolationLevel isolationLevel, bool deferred) =>
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
 
-    // The other overload calls this one. Decimals ignore the culture, and need not pay for a change of it.
+    // A collation must sort as it did for the handler, which wrote the indexes. The other overload calls this
+    // one. Decimals ignore the culture, and need not pay for a change of it.
     public override void CreateCollation<T>(string name, T state, Func<T, string, string, int>? comparison)
     {
         var needsCulture = comparison is not null && name != ConnectionSetup.DecimalCollation;
-        base.CreateCollation(name, state, needsCulture ? source.Culture.Pin(comparison!) : comparison);
+        base.CreateCollation(name, state, needsCulture ? CompareInvariantly : comparison);
+
+        int CompareInvariantly(T own, string left, string right)
+        {
+            using var culture = InvariantScope.Enter();
+            return comparison!(own, left, right);
+        }
     }
 
     public void OnOpeningByContext() => _contextOpens = true;

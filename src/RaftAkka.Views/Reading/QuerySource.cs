@@ -14,17 +14,13 @@ internal readonly record struct WaitMode(bool IsAsync, CancellationToken Token =
 
 /// <summary>Gives the queries of one view their file.</summary>
 /// <param name="name">The view's name.</param>
-/// <param name="culture">The view's culture.</param>
 /// <param name="wait">Waits for a file, which may be stale if the first argument says so.</param>
-internal sealed class QuerySource(
-    string name, ViewCulture culture, Func<bool, WaitMode, ValueTask<SharedFile>> wait)
+internal sealed class QuerySource(string name, Func<bool, WaitMode, ValueTask<SharedFile>> wait)
 {
     private static readonly ConditionalWeakTable<DbContext, HashSet<Allowance>> Stale = [];
     private static readonly AsyncLocal<bool> InHandler = new();
 
     public string Name => name;
-
-    public ViewCulture Culture => culture;
 
     public static IDisposable AllowStaleReads(DbContext context)
     {

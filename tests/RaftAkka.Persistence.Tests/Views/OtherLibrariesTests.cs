@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Views.Models;
 using static LinqToDB.EntityFrameworkCore.LinqToDBForEFTools;
 using static RaftAkka.JournalTesting.DiaryApplication;
 
@@ -91,7 +92,9 @@ public sealed class OtherLibrariesTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Both_contexts_have_the_services_of_EF_Core_and_a_connection_with_the_name_of_SQLites()
     {
-        using var plain = new SumBook(new DbContextOptionsBuilder().UseSqlite().Options);
+        // A view adds one convention, and replaces nothing.
+        var convention = new DbContextOptions<SumBook>().WithExtension(new InvariantConvention());
+        using var plain = new SumBook(new DbContextOptionsBuilder(convention).UseSqlite().Options);
         string[] ofHandler = [];
         _copy.Handler.After = (_, rows) => Task.FromResult(ofHandler = Describe(rows));
         await _copy.Start().BookAsync("a", 1);

@@ -4,8 +4,10 @@ using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 using RaftAkka.JournalTesting;
 using RaftAkka.Testing.Disks;
+using static LinqToDB.EntityFrameworkCore.LinqToDBForEFTools;
 using static RaftAkka.JournalTesting.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Views;
@@ -134,25 +136,24 @@ public sealed class ViewConnectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_handler_and_a_collation_keep_the_culture_of_the_start_whatever_a_request_has()
+    public async Task A_handler_and_a_collation_have_the_invariant_culture_whatever_the_process_has()
     {
         await using var copy = Copy();
         copy.Handler.After = (_, rows) => rows.AddRangeAsync(new Sum { Id = $"{1.5}" }, new Sum { Id = "2" });
         CultureInfo.CurrentCulture = WithComma();
-        copy.Start<NumericLedger, Bookkeeper>();
-        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 
-        await copy.BookAsync("3", 1);
+        await copy.Start<NumericLedger, Bookkeeper>().BookAsync("3", 1);
 
-        Assert.Equal("1,5=0 2=0 3=1", await copy.ShowAsync());
+        Assert.Equal("1.5=0 2=0 3=1", await copy.ShowAsync());
         await using var ledger = copy.Open();
-        Assert.NotNull(await ledger.Sums.FindAsync("1,5"));
+        Assert.NotNull(await ledger.Sums.FindAsync("1.5"));
         Assert.NotNull(await ledger.Sums.FindAsync("2"));
     }
 
     [Fact]
-    public async Task A_converter_reads_what_it_has_written_under_the_culture_of_each_start()
+    public async Task A_converter_reads_what_it_has_written_whatever_culture_a_start_or_a_request_has()
     {
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         await using (var first = Copy().Start<ConvertingLedger, Bookkeeper>())
         {
             await first.BookAsync("a", 15);
@@ -163,7 +164,46 @@ public sealed class ViewConnectionTests : IDisposable
         await using var copy = Copy().Start<ConvertingLedger, Bookkeeper>();
 
         await using var ledger = copy.Open();
+        var wanted = 15L;
         Assert.Equal(15, (await ledger.Sums.SingleAsync()).Total);
+        Assert.Equal(15, await ledger.Sums.Select(sum => sum.Total).SingleAsync(total => total == wanted));
+        Assert.Equal(1, await ledger.Sums.CountAsync(sum => sum.Total == 15));
+        await ledger.Database.OpenConnectionAsync();
+        Assert.Equal(15, ledger.Sums.ToLinqToDB().Single(sum => sum.Total == wanted).Total);
+        Assert.Empty(copy.Handler.Seen);
+        Assert.Equal("1,5", $"{1.5}");
+    }
+
+    [Fact]
+    public async Task The_converters_within_collections_and_JSON_ignore_the_culture_of_a_request()
+    {
+        await using var copy = Copy();
+        copy.Handler.After = (_, rows) =>
+            rows.AddRangeAsync(new Parcel { Id = "p", Weights = [1.5], Box = new Box { Width = 2.5 } });
+        await copy.Start<Parcels, Bookkeeper>().BookAsync("a", 1);
+
+        CultureInfo.CurrentCulture = WithComma();
+        await using var parcels = copy.Open();
+        var parcel = await parcels.Set<Parcel>().SingleAsync();
+
+        Assert.Equal((1.5, 2.5), (parcel.Weights[0], parcel.Box.Width));
+    }
+
+    [Fact]
+    public async Task Converted_keys_join_and_a_list_of_them_is_a_parameter()
+    {
+        await using var copy = Copy();
+        copy.Handler.After = (_, rows) =>
+            rows.AddRangeAsync(new Shelf { Id = 1.5 }, new Shelf { Id = 2.5, AboveId = 1.5 });
+        await copy.Start<Shelves, Bookkeeper>().BookAsync("a", 1);
+
+        CultureInfo.CurrentCulture = WithComma();
+        await using var shelves = copy.Open();
+        double[] wanted = [1.5, 2.5];
+        var found = shelves.Set<Shelf>().Where(shelf => wanted.Contains(shelf.Id)).OrderBy(shelf => shelf.Id);
+
+        Assert.Equal([null, 1.5], await found.Select(shelf => shelf.AboveId).ToArrayAsync());
+        Assert.Equal(1.5, (await found.Include(shelf => shelf.Above).LastAsync()).Above!.Id);
     }
 
     public void Dispose() => _folder.Dispose();
@@ -230,6 +270,49 @@ public sealed class ViewConnectionTests : IDisposable
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
             modelBuilder.Entity<Sum>().Property(sum => sum.Total)
                 .HasConversion(total => $"{total / 10.0}", text => (long)(NumericLedger.Parse(text) * 10));
+    }
+
+    internal sealed class Box
+    {
+        public double Width { get; set; }
+    }
+
+    internal sealed class Parcel
+    {
+        public required string Id { get; init; }
+
+        public required List<double> Weights { get; init; }
+
+        public required Box Box { get; init; }
+    }
+
+    internal sealed class AsText()
+        : ValueConverter<double, string>(number => $"{number}", text => NumericLedger.Parse(text));
+
+    internal sealed class Parcels(DbContextOptions<Parcels> options) : SumBook(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            var parcels = modelBuilder.Entity<Parcel>();
+            parcels.PrimitiveCollection(parcel => parcel.Weights).ElementType().HasConversion<AsText>();
+            parcels.ComplexProperty(parcel => parcel.Box).ToJson()
+                .Property(box => box.Width).HasConversion<AsText>();
+        }
+    }
+
+    internal sealed class Shelf
+    {
+        public double Id { get; init; }
+
+        public double? AboveId { get; init; }
+
+        public Shelf? Above { get; init; }
+    }
+
+    internal sealed class Shelves(DbContextOptions<Shelves> options) : SumBook(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.Entity<Shelf>().Property(shelf => shelf.Id).HasConversion<AsText>();
     }
 
     private sealed class Functions : DbConnectionInterceptor

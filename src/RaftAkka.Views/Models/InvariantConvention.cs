@@ -1,0 +1,77 @@
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Metadata.Builders;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Views.Models;
+
+/// <summary>
+/// Makes the application's converters in a model run in the invariant culture. As an extension of a context's
+/// options, it adds itself to that context's conventions.
+/// </summary>
+internal sealed class InvariantConvention
+    : IDbContextOptionsExtension, IConventionSetPlugin, IModelFinalizingConvention
+{
+    public DbContextOptionsExtensionInfo Info => new ExtensionInfo(this);
+
+    public void ApplyServices(IServiceCollection services) =>
+        new EntityFrameworkServicesBuilder(services).TryAdd<IConventionSetPlugin, InvariantConvention>();
+
+    public void Validate(IDbContextOptions options)
+    {
+    }
+
+    public ConventionSet ModifyConventions(ConventionSet conventionSet)
+    {
+        conventionSet.Add(this);
+        return conventionSet;
+    }
+
+    public void ProcessModelFinalizing(
+        IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
+    {
+        // A foreign key has the converter of its principal, so this reads all of them before it changes one.
+        var properties = Types.Walk<IMutableTypeBase>(
+                ((IMutableModel)modelBuilder.Metadata).GetEntityTypes(),
+                type => type.GetDeclaredComplexProperties().Select(one => one.ComplexType))
+            .SelectMany(type => type.GetDeclaredProperties())
+            .Select(one => (one, one.GetValueConverter(), one.GetElementType()?.GetValueConverter()))
+            .ToList();
+        foreach (var (property, ofValue, ofElements) in properties)
+        {
+            if (Wrap(ofValue) is { } value) property.SetValueConverter(value);
+            if (Wrap(ofElements) is { } elements) property.GetElementType()!.SetValueConverter(elements);
+        }
+    }
+
+    // The ready-made converters of EF Core name their culture, and providers recognize some by their class.
+    private static ValueConverter? Wrap(ValueConverter? converter) =>
+        converter is null || (converter.GetType().Namespace == typeof(ValueConverter).Namespace
+            && !converter.GetType().IsMadeFrom(typeof(ValueConverter<,>)))
+            ? null
+            : (ValueConverter)Activator.CreateInstance(
+                typeof(InvariantConverter<,>).MakeGenericType(
+                    converter.ModelClrType, converter.ProviderClrType),
+                converter)!;
+
+    private sealed class ExtensionInfo(IDbContextOptionsExtension extension)
+        : DbContextOptionsExtensionInfo(extension)
+    {
+        public override bool IsDatabaseProvider => false;
+
+        public override string LogFragment => "";
+
+        public override int GetServiceProviderHashCode() => 0;
+
+        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) =>
+            other is ExtensionInfo;
+
+        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo)
+        {
+        }
+    }
+}
