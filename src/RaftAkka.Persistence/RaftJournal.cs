@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Entities;
@@ -45,7 +46,8 @@ public sealed class RaftJournal : AsyncWriteJournal
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
     {
-        var replay = _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
+        var deliver = RememberedShards.Adapt(ActorHistory.Current?.Actor, recoveryCallback);
+        var replay = _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, deliver);
         if (replay.IsCompleted || ActorHistory.Current is not { } recovery) return replay;
 
         // Akka sends the replay's last message while this task completes.

@@ -7,11 +7,9 @@ namespace RaftAkka.Persistence.Moving;
 internal static class ImportAdvice
 {
     public const string RememberedEntities =
-        "If a shard region remembers its entities, keep the settings that stored them, or they do not start. "
-        + "WithRaftCluster and WithRaftFormation change two defaults. Unless the application has its own "
-        + "values, set Akka's: akka.cluster.sharding.state-store-mode = persistence and "
-        + "akka.cluster.sharding.remember-entities-store = ddata. If it has already run with one of those "
-        + "two calls, change nothing.";
+        "If a shard region remembers its entities in Distributed Data, no journal has them. Set "
+        + "akka.cluster.sharding.remember-entities-store = ddata, because WithRaftCluster and "
+        + "WithRaftFormation change that default.";
 
     public const string SqlManifests =
         "Akka.Persistence.Sql gives an event adapter the serializer's manifest, and the imported events keep "

@@ -44,7 +44,7 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
             await HostedNode.StartAsync(akka => Migration.AddTarget(AddSql(akka), _folder["0"])))
         {
             await Migration.ImportAsync(importer.System, SqlQueries(importer));
-            Assert.Contains("state-store-mode = persistence", await importer.ReadLogAsync());
+            Assert.Contains("remember-entities-store = ddata", await importer.ReadLogAsync());
         }
 
         var first = await StartMigratedAsync(0);
@@ -88,7 +88,6 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
             akka.AddHocon($"akka.raft-cluster.address = \"{_servers[instance]}\"", HoconAddMode.Prepend)
                 .AddHocon(PatientApplication.Elections, HoconAddMode.Prepend);
             Migration.AddCluster(akka, _folder[$"{instance}"], string.Join(',', _servers));
-            Migration.KeepShardingDefaults(akka);
             AddAccounts(akka);
         }));
         return _instances[^1];

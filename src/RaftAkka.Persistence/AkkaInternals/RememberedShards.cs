@@ -1,0 +1,43 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using RaftAkka.AkkaInternals;
+
+namespace RaftAkka.Persistence.AkkaInternals;
+
+/// <summary>
+/// Lets a shard region find the shards that it has remembered in Akka's default <c>state-store-mode</c>,
+/// <c>persistence</c>. In the mode <c>ddata</c>, another actor recovers the coordinator's id, and ignores its
+/// old events. Akka's guide for that change binds an adapter to those events, but a binding would also break
+/// each region that keeps the old mode. So the journal uses that adapter only for the new actor.
+/// </summary>
+internal static class RememberedShards
+{
+    private const string NewActor = "EventSourcedRememberEntitiesCoordinatorStore";
+
+    // Both names are those of the guide's HOCON.
+    private const string OldEvent = "Akka.Cluster.Sharding.ShardCoordinator+IDomainEvent";
+    private const string Adapter = "Akka.Cluster.Sharding.OldCoordinatorStateMigrationEventAdapter";
+
+    /// <param name="actor">The actor that recovers.</param>
+    /// <param name="deliver">Gives it an event.</param>
+    public static Action<IPersistentRepresentation> Adapt(
+        IActorRef? actor, Action<IPersistentRepresentation> deliver) =>
+        actor is not null && ActorTree.PropsOf(actor)?.Type.Name is NewActor ? Adapting(deliver) : deliver;
+
+    private static Action<IPersistentRepresentation> Adapting(Action<IPersistentRepresentation> deliver)
+    {
+        if (Find(OldEvent) is not { } old || Find(Adapter) is not { } type) return deliver;
+
+        var adapter = (IEventAdapter)Activator.CreateInstance(type)!;
+        return stored =>
+        {
+            if (!old.IsInstanceOfType(stored.Payload)) deliver(stored);
+            else
+                foreach (var shard in adapter.FromJournal(stored.Payload, stored.Manifest).Events)
+                    deliver(stored.WithPayload(shard));
+        };
+    }
+
+    private static Type? Find(string name) => Type.GetType($"{name}, Akka.Cluster.Sharding");
+}
