@@ -44,16 +44,15 @@ internal static class WorkerPlacement
                 new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)),
             settings, new ShardPerWorker(), sharding.DefaultShardAllocationStrategy(settings), TaskActor.Stop)
             .ConfigureAwait(false);
+        ForgetfulRegions.Watch(system);
 
         // If all nodes stop, a message finds no home, and its region waits for it until the phase times out.
         var shutdown = CoordinatedShutdown.Get(system);
-        var others = new ApplicationRegions(sharding, role, plan.Log);
         return worker =>
         {
             if (shutdown.ShutdownReason is not null) return;
 
             region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
-            if (worker == 0) others.ReportLateOnes();
         };
     }
 

@@ -5,7 +5,9 @@ using Akka.Configuration;
 using Akka.DistributedData.Durable;
 using Akka.Event;
 using Akka.Hosting;
+using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -67,11 +69,11 @@ public sealed class DurableDataTests : IDisposable
 
         var log = await node.ReadLogAsync();
         Assert.Contains("Stored shard-echoes-0", log, StringComparison.Ordinal);
-        Assert.DoesNotContain("in memory only", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("was stopped", log, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_region_that_starts_too_late_to_be_durable_is_named()
+    public async Task A_region_that_starts_too_late_to_be_durable_is_stopped()
     {
         await using var node = await HostedNode.StartAsync(akka => akka
             .WithRaftCluster(_folder.Path)
@@ -84,10 +86,29 @@ public sealed class DurableDataTests : IDisposable
                 .TokenOf($"shop-shard-{Projection}-0") is not null);
 
         var settings = ClusterShardingSettings.Create(node.System).WithRememberEntities(true);
-        await ClusterSharding.Get(node.System).StartAsync("late", Echo.Props, settings, OneShard);
+        var late = await ClusterSharding.Get(node.System).StartAsync("late", Echo.Props, settings, OneShard);
 
-        await Within.Eventually("the error is logged", () => node.Log.Any(line =>
-            line.StartsWith("The region late remembers its entities in memory", StringComparison.Ordinal)));
+        await late.WatchAsync().WaitAsync(Patience.Limit);
+        var health = await Readiness.PeekAsync(node.System, CancellationToken.None);
+        Assert.Contains("'late' was stopped", health.ToResult("").Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_late_region_runs_if_the_application_wants_no_durable_keys()
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .WithRaftCluster(_folder.Path)
+            .AddHocon("akka.cluster.sharding.remember-entities-store = ddata", HoconAddMode.Prepend)
+            .AddHocon("akka.cluster.sharding.distributed-data.durable.keys = []", HoconAddMode.Prepend)
+            .WithProjection("p", (_, _) => Task.CompletedTask));
+        await Within.Eventually("the projection has its region", () => HasProjection(node.System));
+
+        var settings = ClusterShardingSettings.Create(node.System).WithRememberEntities(true);
+        var late = await ClusterSharding.Get(node.System).StartAsync("late", Echo.Props, settings, OneShard);
+
+        var health = await Readiness.PeekAsync(node.System, CancellationToken.None);
+        Assert.DoesNotContain("was stopped", health.ToResult("").Description, StringComparison.Ordinal);
+        await late.Ask("a", Patience.Limit);
     }
 
     private static bool HasProjection(ActorSystem system) =>

@@ -47,6 +47,7 @@ internal sealed class AkkaRegion
             new ReadyFirstAllocation(
                 sharding.DefaultShardAllocationStrategy(settings), stages.Of, closed.HasAny),
             ShardActor.HandOff);
+        ForgetfulRegions.Watch(system);
     }
 
     public IActorRef Actor { get; }
