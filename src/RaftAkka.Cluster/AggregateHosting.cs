@@ -6,6 +6,7 @@ using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Settings;
 
@@ -19,7 +20,7 @@ public static class AggregateHosting
     /// <c>raft-aggregates</c>. <c>AddAkka</c> must call <c>WithRaftCluster</c> and <c>WithTypedValues</c>.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="name">Such as <c>wallet</c>. Its events are stored under it, so never change it.</param>
+    /// <param name="name">Such as <c>wallet</c>. It is the default of its prefix and its region.</param>
     /// <param name="configure">Changes the options; null for the defaults.</param>
     /// <returns>The same services.</returns>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
@@ -36,6 +37,7 @@ public static class AggregateHosting
         added.Check(earlier);
         if (earlier is [])
             services.AddSingleton<AggregateHost>().AddSingleton<HostStart>()
+                .AddSingleton<IDeclaredPart, DeclaredAggregates>()
                 .AddHostedService(provider => provider.GetRequiredService<HostStart>())
                 .AddHealthChecks().AddCheck<AggregateHealth>(AggregateHealth.Name);
 

@@ -5,6 +5,7 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
@@ -114,6 +115,39 @@ public sealed class RaftPersistence : IExtension
             await purge.RunAsync(_ => { }, cancellationToken).ConfigureAwait(false);
             return true;
         });
+    }
+
+    /// <summary>
+    /// For a test: compares this application's release with the catalog in a backup, as its start in
+    /// production will. Start the application on an empty temporary directory first. This call restores the
+    /// backup into another temporary directory, which no handler, view or delivery ever sees.
+    /// </summary>
+    /// <param name="backup">
+    /// A backup file, or a backup target: a folder, or <c>s3://bucket/prefix</c>. It is only read.
+    /// </param>
+    /// <param name="journalPluginId">The path of the section of the journal that the backup is of.</param>
+    /// <param name="cancellationToken">Ends the comparison.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The release would be refused, and the message is that of the refusal. Or the backup has no catalog.
+    /// </exception>
+    /// <exception cref="FileNotFoundException">There is no such file or folder.</exception>
+    public Task CheckReleaseAsync(
+        string backup, string journalPluginId = JournalPluginId,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(backup);
+        GetClient(journalPluginId);
+        return BackupJournal.UseAsync(backup, CompareAsync, cancellationToken);
+
+        async Task CompareAsync(JournalClient copy)
+        {
+            var catalog = await copy.ReadCatalogAsync(cancellationToken).ConfigureAwait(false)
+                ?? throw new InvalidOperationException(
+                    "The backup has no catalog, so nothing was compared. A journal has one once all its "
+                    + "servers and instances run RaftAkka 0.9.0 or later. Use a backup from after that.");
+            await JournalConnection.Of(_system, journalPluginId).Release
+                .RequireAdmissibleAsync(copy, catalog, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     internal Task<bool> EraseAsync(

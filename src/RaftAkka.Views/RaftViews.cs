@@ -109,6 +109,9 @@ public sealed class RaftViews : IExtension
             log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
         if (code.WholeBuildReason is { } reason)
             log.Info("Each new build of the application rebuilds the view {0}, because {1}.", name, reason);
+        view.Plan.Release = options.EventTypes.Count > 0
+            ? connection.Release.GateOf(options.Declare(name))
+            : connection.Release.Gate;
         view.Start(_system);
         var timeout = options.QueryTimeout;
         return contexts.ForQueries(

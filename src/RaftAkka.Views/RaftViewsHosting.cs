@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 
 namespace RaftAkka.Views;
 
@@ -45,6 +46,7 @@ public static class RaftViewsHosting
         services.AddHostedService(provider => new ViewStart<TContext>(provider));
         services.AddSingleton(
             provider => new HostedView(options.JournalPluginId, () => ContextsOf<TContext>(provider)));
+        services.AddSingleton<IDeclaredPart>(options.Declare(name));
         services.AddHealthChecks().Add(new HealthCheckRegistration(
             $"raft-view-{name}", provider => new ViewCheck<TContext>(provider, name), null, null));
         return services;

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Telemetry;
 using RaftAkka.Views.Files;
 using RaftAkka.Views.Following;
@@ -62,12 +63,12 @@ internal sealed class RunningView(ViewPlan plan)
     {
         try
         {
-            var round = Gate.WaitAsync(allowsStale);
+            var round = UnlessRefused(Gate.WaitAsync(allowsStale));
             var file = mode.IsAsync
                 ? await round.WaitAsync(timeout, mode.Token).ConfigureAwait(false)
                 : BlockedThreads.Wait(round, timeout);
             return file ?? throw new ViewUnavailableException(
-                $"The view '{plan.Name}' has stopped with its actor system.");
+                plan.Release?.Refusal ?? $"The view '{plan.Name}' has stopped with its actor system.");
         }
         catch (TimeoutException)
         {
@@ -96,6 +97,18 @@ internal sealed class RunningView(ViewPlan plan)
             : _progress.WasBuilt ? HealthStatus.Degraded
             : HealthStatus.Unhealthy;
         return new HealthCheckResult(health, _progress.Describe());
+    }
+
+    // Without a verdict, as without a majority, stale reads still get the file.
+    private Task<SharedFile?> UnlessRefused(Task<SharedFile?> round)
+    {
+        return plan.Release is { Admitted.IsCompleted: false } release ? AwaitAsync(release) : round;
+
+        async Task<SharedFile?> AwaitAsync(ReleaseGate gate)
+        {
+            await Task.WhenAny(round, gate.Judged).ConfigureAwait(false);
+            return gate.Refusal is null ? await round.ConfigureAwait(false) : null;
+        }
     }
 
     // Waiting for the view only helps while requests can go to a copy that has it.

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -73,6 +74,9 @@ public sealed record ViewOptions
     internal ViewSelection Selection => new(
         Encoding.UTF8.GetBytes(Tag ?? ""),
         [.. IdPrefixes.Distinct().Order(StringComparer.Ordinal).Select(Encoding.UTF8.GetBytes)]);
+
+    internal DeclaredReader Declare(string name) =>
+        new(EventConsumer.View, name, JournalPluginId, EventTypes);
 
     internal IEnumerable<string> Mistakes()
     {

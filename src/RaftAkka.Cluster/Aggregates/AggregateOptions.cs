@@ -7,8 +7,8 @@ public sealed class AggregateOptions
 
     /// <summary>
     /// Precedes an id to make its persistence id, by which views and tools know it. Default: the name and a
-    /// dash. The events are stored under it, so never change it. If another class has a longer prefix that
-    /// begins with this one, this class refuses the ids under that prefix.
+    /// dash. If another class has a longer prefix that begins with this one, this class refuses the ids under
+    /// that prefix.
     /// </summary>
     public string IdPrefix { get; set; }
 

@@ -37,6 +37,12 @@ internal sealed class Membership(
     /// <summary>Null lets the node join without regard to broken links.</summary>
     public JoinCheck? JoinCheck { get; init; }
 
+    /// <summary>
+    /// The node joins only after this has ended. Sharding and singletons cannot place anything on a node that
+    /// is no member, so a refused release takes no work from the others.
+    /// </summary>
+    public Task Admitted { get; init; } = Task.CompletedTask;
+
     /// <summary>Why this node may not write now; null if it may. Thread-safe.</summary>
     public string? Obstacle => _ending ?? (node.IsDowned ? "This node has been downed." : _confirmed switch
     {
@@ -126,6 +132,7 @@ internal sealed class Membership(
 
     private async Task EnterAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)
     {
+        if (!Admitted.IsCompleted) return;
         if (known.Count == 0 && JoinCheck is { } check
             && !await check.PassesAsync(view).ConfigureAwait(false))
             return;

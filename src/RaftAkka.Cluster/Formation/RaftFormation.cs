@@ -6,6 +6,8 @@ using RaftAkka.Cluster.HandOver;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Coordination;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
@@ -46,6 +48,7 @@ public sealed class RaftFormation : IExtension
         var evictAfter = LinkTimes.EvictionDelay(system.Settings.Config, _cluster.DowningProvider.GetType());
         _membership = new Membership(Node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, _log)
         {
+            Admitted = AdmissionOf(system),
             JoinCheck = new JoinCheck(Node, _log),
             Links = evictAfter is { } delay ? new LinkMonitor(Node, roster, delay, time, _log) : null,
         };
@@ -109,6 +112,15 @@ public sealed class RaftFormation : IExtension
             $"The actor system '{system.Name}'",
             mistake is null ? [.. HiddenDefaults.OfLeases(system.Settings.Config)] : [mistake]);
         return cluster!;
+    }
+
+    private static Task AdmissionOf(ActorSystem system)
+    {
+        var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
+        if (!journal.IsConfigured) return Task.CompletedTask;
+
+        RaftPersistence.Get(system);   // The comparison begins with the journal's start.
+        return journal.Release.Gate.Admitted;
     }
 
     private static Config DefaultsOf(string folder) => ConfigurationFactory.FromResource(

@@ -14,8 +14,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Lifetime;
 
 /// <summary>
-/// Lets recoveries wait for the journal's first answer. The journal needs other instances, which may start
-/// minutes later, and Akka stops an actor for good if its recovery fails.
+/// Lets recoveries wait until the journal has answered, and has admitted the release. The journal needs other
+/// instances, which may start minutes later, and Akka stops an actor for good if its recovery fails.
 /// </summary>
 internal sealed class ColdStart
 {
@@ -49,7 +49,7 @@ internal sealed class ColdStart
         // The client's stop would wait for the open query.
         var stop = new CancellationTokenSource();
         NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, stop.CancelAsync);
-        _ = start.RunAsync(journal.Client, stop.Token);
+        _ = start.RunAsync(journal.Client, journal.Release.Gate, stop.Token);
     }
 
     // A held recovery waits ahead of the client and the breakers, so their limits would not end it. A longer
@@ -70,10 +70,11 @@ internal sealed class ColdStart
         settings.InjectTopLevelFallback(HoconTree.FromPaths([(OwnTimeout, value)]).ToConfig());
     }
 
-    private async Task RunAsync(JournalClient journal, CancellationToken stop)
+    private async Task RunAsync(JournalClient journal, ReleaseGate release, CancellationToken stop)
     {
         // A refusal ends the wait, too. Each recovery then gets its own answer, or fails with the reason.
         await AwaitAnswerAsync(journal, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await release.Admitted.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCancellationRequested) return;
 
         _defaultTimeout.Value = Akka.Persistence.Persistence.DefaultConfig().GetString(CommonTimeout);

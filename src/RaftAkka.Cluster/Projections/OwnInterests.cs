@@ -4,7 +4,6 @@ using Akka.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Handling;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -20,7 +19,7 @@ internal sealed class OwnInterests : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly IHostApplicationLifetime? _host;
     private readonly Lazy<Payloads> _payloads;
-    private readonly ConcurrentDictionary<string, EventTypeFilter> _started = new();
+    private readonly ConcurrentDictionary<string, ProjectionPlan> _started = new();
     private readonly ConcurrentDictionary<string, bool> _awaited = new();
 
     private OwnInterests(ExtendedActorSystem system)
@@ -39,7 +38,7 @@ internal sealed class OwnInterests : IExtension
 
     public static OwnInterests Of(ActorSystem system) => system.WithExtension<OwnInterests, Provider>();
 
-    public void Add(string projection, EventTypeFilter types) => _started[projection] = types;
+    public void Add(ProjectionPlan projection) => _started[projection.Name] = projection;
 
     /// <summary>The caller waits for a projection, so its workers must not wait for the start.</summary>
     public void MarkAwaited(string projection) => _awaited[projection] = true;
@@ -48,8 +47,10 @@ internal sealed class OwnInterests : IExtension
     {
         // Read this first: between the two reads, the host may start the projection and end its start.
         var mayStartIt = IsStarting && !_awaited.ContainsKey(projection);
-        if (_started.TryGetValue(projection, out var types))
-            return new InterestAnswer.Running(types.InterestIn(stored), [.. types.ListedNames]);
+        if (_started.TryGetValue(projection, out var plan))
+            return plan.Release?.Refusal is null
+                ? new InterestAnswer.Running(plan.Types.InterestIn(stored), [.. plan.Types.ListedNames])
+                : new InterestAnswer.NotRunning();
 
         return mayStartIt && stored.FindClass(_payloads.Value) is not null
             ? new InterestAnswer.Starting()

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
@@ -23,6 +24,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
     private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isRegistered;
+    private bool _hasCoordinator;
     private bool _warnedOfDeletes;
 
     public ProjectionPlan Plan => plan;
@@ -45,6 +47,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
             {
                 try
                 {
+                    await PassGateAsync(stop).ConfigureAwait(false);
                     var status = await RegisterAsync(stop).ConfigureAwait(false);
 
                     // Only a node that can run the projection gets workers.
@@ -55,7 +58,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                 }
                 catch (Exception e) when (!stop.IsCancellationRequested)
                 {
-                    if (e.GetType() != Failure?.GetType())
+                    if (e.GetType() != Failure?.GetType() && e is not ReleaseRefusedException)
                         plan.Log.Error(
                             LogId.ProjectionCannotRun,
                             ProjectionText.ForLog(e), "The projection {0} cannot run, and waits: {1}",
@@ -96,6 +99,20 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                 () => from p in Latest.Values
                       select new Measurement<double>(read(p), [new("raft.projection", p.Name)]),
                 unit, description);
+    }
+
+    private async Task PassGateAsync(CancellationToken stop)
+    {
+        try
+        {
+            await plan.Client.Journal.PassAsync(plan.Release, stop).ConfigureAwait(false);
+        }
+        catch (ReleaseRefusedException) when (Collision is null && !_hasCoordinator)
+        {
+            _hasCoordinator =
+                await WorkerPlacement.TryStartCoordinatorAsync(system, plan).ConfigureAwait(false);
+            throw;
+        }
     }
 
     // Only a start sets the number of workers. Later looks register again if the projection was removed.

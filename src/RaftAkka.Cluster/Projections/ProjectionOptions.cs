@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
@@ -95,6 +96,9 @@ public sealed record ProjectionOptions
             JournalPluginId = section.Text("journal-plugin-id") ?? usual.JournalPluginId,
         };
     }
+
+    internal DeclaredReader Declare(string name) =>
+        new(EventConsumer.Projection, name, JournalPluginId, EventTypes);
 
     internal IEnumerable<string> Mistakes()
     {

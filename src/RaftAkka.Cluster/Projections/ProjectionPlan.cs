@@ -41,6 +41,9 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
+    /// <summary>Whether the catalog lets it run; null in the simulator.</summary>
+    public ReleaseGate? Release { get; set; }
+
     /// <summary>Null without Akka.Cluster.</summary>
     public PeerInterests? Peers { get; set; }
 

@@ -96,7 +96,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 if (status.IsPaused) throw new InvalidOperationException($"{Describe(status)} Resume it.");
 
                 await Task.Delay(wait = Math.Min(2 * wait, 100), limit.Token).ConfigureAwait(false);
-                status = await GetStatusAsync(name, limit.Token).ConfigureAwait(false);
+                status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
             }
 
             return status;
@@ -179,9 +179,10 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             throw new ArgumentException($"This actor system has started the projection '{name}' already.");
         if (monitor.Collision is { } collision) plan.Log.Warning(LogId.NamesCollide, "{0}", collision);
 
+        plan.Release = JournalConnection.Of(_system, plugin).Release.GateOf(plan.Options.Declare(name));
         if (_system.Settings.HasCluster)
         {
-            OwnInterests.Of(_system).Add(name, plan.Types);
+            OwnInterests.Of(_system).Add(plan);
             plan.Peers = new PeerInterests(_system, name, plan.Types);
         }
 
@@ -225,12 +226,14 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     private async Task<ProjectionStatus> RunnableStatusAsync(string name, CancellationToken token)
     {
         var monitor = _started.GetValueOrDefault(name);
-        if (monitor?.Collision is { } collision) throw new InvalidOperationException(collision);
+        if ((monitor?.Collision ?? monitor?.Plan.Release?.Refusal) is { } obstacle)
+            throw new InvalidOperationException(obstacle);
 
         try
         {
             var status = await GetStatusAsync(name, token).ConfigureAwait(false);
-            if (monitor?.Mismatch(status) is { } mismatch) throw new InvalidOperationException(mismatch);
+            if ((monitor?.Plan.Release?.Refusal ?? monitor?.Mismatch(status)) is { } mismatch)
+                throw new InvalidOperationException(mismatch);
 
             return status;
         }

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence.Query;
+using RaftAkka.Hosting.AkkaInternals;
 using RaftAkka.Hosting.Runtime;
+using RaftAkka.Persistence.Catalog;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -44,6 +46,8 @@ public static class RaftProjectionsHosting
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ProjectionOptions();
         configure?.Invoke(options);
+        if (!BuilderSetups.Find<DeclaredParts>(builder).Any()) builder.AddSetup(new DeclaredParts());
+        BuilderSetups.Find<DeclaredParts>(builder).Single().All.Add(options.Declare(name));
         ApplicationRegions.StartFirst(builder);
         builder.WithExtension<OwnInterests.Provider>();   // An earlier step of the start may store events.
         return builder.WithStart((system, _) => start(system, options)).WithHealthCheck(

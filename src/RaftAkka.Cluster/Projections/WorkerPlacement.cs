@@ -25,24 +25,10 @@ internal static class WorkerPlacement
         }
 
         if (ApplicationRegions.AreStarting(system)) return null;
-
-        // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal
-        // knows that number, so shards remember nothing. It also fences workers, but not a handler's other
-        // effects, so they get the application's lease.
-        var sharding = ClusterSharding.Get(system);
-        var usual = ClusterShardingSettings.Create(system);
-        var role = plan.Options.Role ?? usual.Role;
         if (!HasRole(system, plan)) return static _ => { };
 
-        var settings = new ClusterShardingSettings(
-            role, rememberEntities: false, "", "", passivateIdleEntityAfter: TimeSpan.Zero,
-            StateStoreMode.DData,
-            usual.TuningParameters, usual.CoordinatorSingletonSettings, usual.LeaseSettings);
-        var region = await sharding.StartAsync(
-            ClusterPart.ProjectionPrefix + plan.Name,
-            id => TaskActor.Of(token =>
-                new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)),
-            settings, new ShardPerWorker(), sharding.DefaultShardAllocationStrategy(settings), TaskActor.Stop)
+        var region = await StartRegionAsync(system, plan, id => TaskActor.Of(token =>
+            new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)))
             .ConfigureAwait(false);
         ForgetfulRegions.Watch(system);
 
@@ -56,6 +42,23 @@ internal static class WorkerPlacement
         };
     }
 
+    /// <summary>
+    /// For a refused projection. Its node may be a member, whose singleton and replicator the workers of the
+    /// others need. Only a region starts those, so this starts one, and ends it.
+    /// </summary>
+    /// <returns>False if it is too early.</returns>
+    public static async Task<bool> TryStartCoordinatorAsync(ActorSystem system, ProjectionPlan plan)
+    {
+        if (!system.Settings.HasCluster || !HasRole(system, plan)) return true;
+        if (ApplicationRegions.AreStarting(system)) return false;
+
+        var region = await StartRegionAsync(system, plan, _ => TaskActor.Of(_ => Task.CompletedTask))
+            .ConfigureAwait(false);
+        region.Tell(GracefulShutdown.Instance, ActorRefs.NoSender);
+        await region.WatchAsync().ConfigureAwait(false);
+        return true;
+    }
+
     /// <summary>Why a projection can have no region beside the earlier ones; null if it can.</summary>
     public static string? FindCollision(
         ActorSystem system, ProjectionPlan plan, IEnumerable<ProjectionPlan> earlier)
@@ -67,8 +70,27 @@ internal static class WorkerPlacement
         return ClusterPart.FindCollision("projection", plan.Name, rivals.Select(other => other.Name));
     }
 
+    // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal knows
+    // that number, so shards remember nothing. It also fences workers, but not a handler's other effects, so
+    // they get the application's lease.
+    private static Task<IActorRef> StartRegionAsync(
+        ActorSystem system, ProjectionPlan plan, Func<string, Props> worker)
+    {
+        var (sharding, usual) = (ClusterSharding.Get(system), ClusterShardingSettings.Create(system));
+        var settings = new ClusterShardingSettings(
+            RoleOf(system, plan), rememberEntities: false, "", "", passivateIdleEntityAfter: TimeSpan.Zero,
+            StateStoreMode.DData,
+            usual.TuningParameters, usual.CoordinatorSingletonSettings, usual.LeaseSettings);
+        return sharding.StartAsync(
+            ClusterPart.ProjectionPrefix + plan.Name, worker, settings, new ShardPerWorker(),
+            sharding.DefaultShardAllocationStrategy(settings), TaskActor.Stop);
+    }
+
+    private static string? RoleOf(ActorSystem system, ProjectionPlan plan) =>
+        plan.Options.Role ?? ClusterSharding.Get(system).Settings.Role;
+
     private static bool HasRole(ActorSystem system, ProjectionPlan plan) =>
-        (plan.Options.Role ?? ClusterSharding.Get(system).Settings.Role) is not { Length: > 0 } role
+        RoleOf(system, plan) is not { Length: > 0 } role
         || Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(role);
 
     private sealed class ShardPerWorker() : HashCodeMessageExtractor(1)

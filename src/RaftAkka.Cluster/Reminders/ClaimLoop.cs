@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Akka.Event;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
@@ -59,7 +60,7 @@ internal abstract class ClaimLoop(
             }
             catch (Exception e)
             {
-                if (!_isFailing && !stop.IsCancellationRequested)
+                if (!_isFailing && !stop.IsCancellationRequested && !ReleaseRefusedException.HasCaused(e))
                     log.Warning(
                         LogId.RemindersWait,
                         "The reminders of {0} wait, and this node keeps trying: {1}", MessageText.Line(queue),

@@ -38,6 +38,27 @@ internal sealed class JournalClient(
     /// <summary>Says why this process must not send a request now; null if it may.</summary>
     public Func<JournalRequest, string?> Refusal { get; init; } = _ => null;
 
+    /// <summary>
+    /// The application's client has this gate, and no request but a ping passes it before the release is
+    /// admitted. So no part of a refused release reads or writes anything.
+    /// </summary>
+    public ReleaseGate? Release { get; init; }
+
+    /// <summary>How long a call waits for a verdict once the journal has answered.</summary>
+    public TimeSpan VerdictTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>Waits for the verdict on the release, or on a reader with a gate of its own.</summary>
+    /// <exception cref="ReleaseRefusedException">It is refused.</exception>
+    /// <exception cref="QueryFailedException">There is no verdict; the message says why.</exception>
+    public async Task PassAsync(ReleaseGate? gate, CancellationToken token)
+    {
+        if (gate is null || gate.Admitted.IsCompleted) return;
+
+        // Without a journal there is no verdict, and only a call can tell what is wrong with the journal.
+        if (gate.Refusal is null) await QueryAsync(new PingJournal(), token).ConfigureAwait(false);
+        await gate.WaitAsync(VerdictTimeout, token).ConfigureAwait(false);
+    }
+
     /// <exception cref="CommandNotAppliedException">A command has a <see cref="Refusal"/>.</exception>
     /// <exception cref="InvalidOperationException">A query has one.</exception>
     public void RefuseUnlessAllowed(JournalRequest request)
@@ -162,6 +183,16 @@ internal sealed class JournalClient(
     public async Task PrepareAsync(JournalCommand command, ActorHistory? actor, CancellationToken token)
     {
         RefuseUnlessAllowed(command);
+        try
+        {
+            await PassAsync(Release, token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is QueryFailedException or ReleaseRefusedException)
+        {
+            var kind = (e as QueryFailedException)?.Kind ?? FailureKind.Permanent;
+            throw new CommandNotAppliedException($"The request was not sent. {e.Message}", e) { Kind = kind };
+        }
+
         if (command is DeleteEvents) await Deletes.WaitAsync(token).ConfigureAwait(false);
         if (!_hasStrictRules && NeedsStrictRules(command, actor))
             await TryAdoptRulesAsync(token).ConfigureAwait(false);
@@ -231,6 +262,7 @@ internal sealed class JournalClient(
         JournalQuery<TAnswer> query, Func<byte[], Task<ReadOnlyMemory<byte>>> send, CancellationToken token)
     {
         RefuseUnlessAllowed(query);
+        if (query is not PingJournal) await PassAsync(Release, token).ConfigureAwait(false);
         try
         {
             return AnswerCodec.Decode(query, await send(query.Encode()).ConfigureAwait(false));

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 
 namespace RaftAkka.Persistence.Catalog;
@@ -31,6 +32,10 @@ internal static class CatalogValues
 {
     public static CatalogEntry EntryOf<T>(string name, T value) =>
         new(name, JsonSerializer.SerializeToUtf8Bytes(value));
+
+    /// <summary>Ends the name of an entry, so that each value has its own.</summary>
+    public static string HashOf<T>(T value) =>
+        Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(value)), 0, 8);
 
     public static T As<T>(this CatalogEntry entry) => JsonSerializer.Deserialize<T>(entry.Value.Span)!;
 }

@@ -1,6 +1,7 @@
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Catalog;
 
@@ -9,21 +10,30 @@ namespace RaftAkka.Persistence.Catalog;
 /// </summary>
 /// <param name="journal">A client that does not wait for the gate.</param>
 /// <param name="gate">Gets the verdict.</param>
-/// <param name="classes">The part that every application has.</param>
-/// <param name="others">The other parts.</param>
-/// <param name="log">Hears of a step that has failed.</param>
+/// <param name="createParts">Creates what it compares.</param>
+/// <param name="describe">Words a refusal.</param>
+/// <param name="log">Hears of a refusal, and of a step that has failed.</param>
 internal sealed class ReleaseCheck(
-    JournalClient journal, ReleaseGate gate, StoredClasses classes, IReadOnlyList<ICatalogPart> others,
-    ILoggingAdapter log)
+    JournalClient journal, ReleaseGate gate, Func<IReadOnlyList<ICatalogPart>> createParts,
+    Func<IEnumerable<Conflict>, string> describe, ILoggingAdapter log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    // All calls of the application wait for the first verdict.
+    private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(100);
+
+    private IReadOnlyList<ICatalogPart> Parts => field ??= createParts();
+
+    /// <summary>The part for classes; null for a reader that has started after the first check.</summary>
+    private StoredClasses? Classes => Parts.OfType<StoredClasses>().SingleOrDefault();
 
     /// <summary>Ends when the catalog has all of this release, and lists all stored classes.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
     {
         var scan = new ClassScan(journal, time);
         while (!await TryStepAsync(scan, stop).ConfigureAwait(false))
-            await Task.Delay(Interval, time, stop).ConfigureAwait(false);
+            await Task.Delay(gate.Judged.IsCompleted ? Interval : FirstInterval, time, stop)
+                .ConfigureAwait(false);
     }
 
     private async Task<bool> TryStepAsync(ClassScan scan, CancellationToken stop)
@@ -33,11 +43,11 @@ internal sealed class ReleaseCheck(
             while (await RecordAsync(stop).ConfigureAwait(false) is { } catalog)
             {
                 // The scan finds classes whose shapes this release has yet to record.
-                if (ClassScan.IsFinished(catalog)) return true;
+                if (Classes is null || ClassScan.IsFinished(catalog)) return true;
                 if (!await scan.TryRunAsync(catalog, stop).ConfigureAwait(false)) break;
             }
         }
-        catch (NotPermittedException)
+        catch (NotPermittedException) when (gate.Refusal is null)
         {
             // A role that is limited to some ids cannot read the catalog, and a reader cannot change it.
             gate.Admit();
@@ -45,56 +55,72 @@ internal sealed class ReleaseCheck(
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            log.Debug("The comparison with the catalog will be repeated: {0}", e.Message);
+            OnFailed(e);
         }
 
         return false;
     }
 
-    // Null while the journal has no catalog, or the release is refused.
+    // Only a conflict refuses. A failure that would recur, as during an unfinished import, proves none.
+    private void OnFailed(Exception failure)
+    {
+        var passes = failure is RaftClientException { Kind: not FailureKind.Permanent }
+            and not QueryFailedException { IsFinal: true };
+        if (passes || gate.Judged.IsCompleted)
+        {
+            log.Debug("The comparison with the catalog will be repeated: {0}", failure.Message);
+            return;
+        }
+
+        log.Warning(
+            LogId.ReleaseNotCompared,
+            "This release runs without a comparison with the journal's catalog, because that has failed: {0}",
+            failure.Message);
+        gate.Admit();
+    }
+
+    // Null while the journal has no catalog or takes no entries, and while the release is refused.
     private async Task<CatalogContent?> RecordAsync(CancellationToken stop)
     {
-        while (await ReadOrAdoptAsync(stop).ConfigureAwait(false) is { } catalog)
-        {
-            var parts = new List<Comparison>();
-            foreach (var part in others.Prepend(classes))
-                parts.Add(await part.CompareAsync(catalog, stop).ConfigureAwait(false));
+        long? compared = null;
 
-            var conflicts = parts.SelectMany(part => part.Conflicts).DistinctBy(one => one.Subject)
-                .Where(one => !one.IsAcceptedIn(catalog)).ToList();
+        // Only an unfinished import refuses entries at the same revision.
+        while (await ReadOrAdoptAsync(stop).ConfigureAwait(false) is { } catalog
+            && catalog.Revision != compared)
+        {
+            compared = catalog.Revision;
+            var (conflicts, entries) =
+                await ReleaseComparison.CompareAsync(Parts, catalog, stop).ConfigureAwait(false);
             if (conflicts is not [] && !gate.Admitted.IsCompleted)
             {
-                gate.Refuse(
-                    "This release does not run, because it would hide stored data or change its meaning. "
-                    + $"Nothing was changed. {string.Join(' ', conflicts)}");
+                Refuse(describe(conflicts));
                 return null;
             }
 
-            if (await TryPutAsync(catalog, parts, stop).ConfigureAwait(false)) return catalog;
+            if (await TryPutAsync(catalog, entries, stop).ConfigureAwait(false)) return catalog;
         }
 
-        gate.Admit();
+        Admit();
         return null;
     }
 
     // Another release may have been admitted since the comparison, so the put names the revision.
     private async Task<bool> TryPutAsync(
-        CatalogContent catalog, List<Comparison> parts, CancellationToken stop)
+        CatalogContent catalog, IEnumerable<CatalogEntry> entries, CancellationToken stop)
     {
-        var entries = parts.SelectMany(part => part.Entries);
         try
         {
             if (!await journal.TryChangeCatalogAsync(catalog.Revision, entries, stop).ConfigureAwait(false))
                 return false;
         }
-        catch (CommandNotAppliedException e) when (e.Kind == FailureKind.DiskReserved)
+        catch (RaftClientException e) when (e is CommandNotAppliedException or NotPermittedException)
         {
-            gate.Admit();   // Erases and deletes must run on a full disk. A later step records the release.
+            Admit();   // Erases and deletes must run on a full disk. A later step records the release.
             throw;
         }
 
-        classes.OnRecorded(catalog);
-        gate.Admit();
+        Classes?.OnRecorded(catalog);
+        Admit();
         return true;
     }
 
@@ -108,10 +134,22 @@ internal sealed class ReleaseCheck(
             return await journal.ReadCatalogAsync(stop).ConfigureAwait(false);
         }
         catch (RaftClientException e)
-            when (e is QueryFailedException { IsFinal: true }
-                or CommandNotAppliedException { Kind: FailureKind.Permanent })
+            when (e is QueryFailedException { IsFinal: true } or CommandNotAppliedException)
         {
-            return null;   // The leader has an earlier release, or something holds the feature level back.
+            // The leader has an earlier release or a full disk, or something holds the feature level back.
+            return null;
         }
+    }
+
+    private void Refuse(string reason)
+    {
+        if (reason != gate.Refusal) log.Error(LogId.ReleaseRefused, "{0}", reason);
+        gate.Refuse(reason);
+    }
+
+    private void Admit()
+    {
+        if (gate.Refusal is not null) log.Info("The journal's catalog no longer refuses this release.");
+        gate.Admit();
     }
 }

@@ -11,7 +11,6 @@ using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Memory;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
@@ -51,7 +50,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     public LocalReplica? Replica => Start().Replica;
 
     /// <summary>Says whether this release may run on the journal.</summary>
-    public ReleaseGate Release { get; } = new();
+    public JournalRelease Release { get; } = new(application, plugin);
 
     public SkippedSnapshots Skipped { get; } = new();
 
@@ -70,8 +69,6 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Whether the settings say where the journal is.</summary>
     public bool IsConfigured => _started is not null || GroupPlan.IsSet(Settings.GetConfig(plugin));
 
-    private WrittenClasses Written => LazyInitializer.EnsureInitialized(ref field, () => new WrittenClasses());
-
     private Config Settings => application.Settings.Config;
 
     /// <param name="system">The application's actor system.</param>
@@ -85,7 +82,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>The serializers for a part that stores events or messages.</summary>
     /// <param name="section">The plugin's section, with Akka's defaults.</param>
     public Payloads NewPayloads(Config section) =>
-        Payloads.Of(application, plugin, section, ReadsBack, Written);
+        Payloads.Of(application, plugin, section, ReadsBack, Release.Written);
 
     /// <summary>
     /// Starts from a plugin's constructor. If that threw, actors would wait for a dead plugin instead of
@@ -151,10 +148,15 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
                     PersistenceHealthStatus.Degraded,
                     $"The server in this process has failed: {cause.Message}", cause);
 
+            await client.PassAsync(Release.Gate, token).ConfigureAwait(false);
             var report = await host.WarningsAsync(token).ConfigureAwait(false);
             return new(
                 report.IsDegraded ? PersistenceHealthStatus.Degraded : PersistenceHealthStatus.Healthy,
                 string.Join(' ', report.Texts.Prepend(finding)));
+        }
+        catch (ReleaseRefusedException e)
+        {
+            return new(PersistenceHealthStatus.Unhealthy, e.Message);
         }
         catch (Exception e)
         {
@@ -218,7 +220,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
         var client =
             new JournalClient(host.Client, () => host.Failure) { Refusal = TemporaryJournal.RefusalOf };
-        Release.Admit();
+        Release.Gate.Admit();
         return new Started(host, client, plan.ReadsBack);
     }
 
@@ -238,28 +240,20 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);
-        var client = new JournalClient(gated, failure, permit: gate) { Refusal = _ => guard?.Refusal };
+        var client = new JournalClient(gated, failure, permit: gate)
+        {
+            Refusal = _ => guard?.Refusal,
+            Release = Release.Gate,
+            VerdictTimeout = plan.Client.Settings.Timeout,
+        };
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
-        if (isTool) Release.Admit();
-        else _ = Task.Run(() => CheckReleaseAsync(new JournalClient(host.Client, failure)));
+        if (isTool) Release.Gate.Admit();
+        else Release.Start(new JournalClient(host.Client, failure), plan);
         return new Started(host, client, plan.ReadsBack)
         {
             Replica = host.Server is { } server ? new LocalReplica(server, feed) : null,
         };
-    }
-
-    private async Task CheckReleaseAsync(JournalClient journal)
-    {
-        using var stop = new CancellationTokenSource();
-        var payloads = Payloads.Of(application, plugin, Settings.GetConfig(plugin));
-        var check = new ReleaseCheck(
-            journal, Release, new StoredClasses(journal, payloads, Written), [],
-            Logging.GetLogger(application, typeof(ReleaseCheck)));
-        var running = check.RunAsync(TimeProvider.System, stop.Token);
-        await Task.WhenAny(running, application.WhenTerminated).ConfigureAwait(false);
-        await stop.CancelAsync().ConfigureAwait(false);
-        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private IEnumerable<HostedView> HostedViews() => ApplicationSystem.ServicesOf(application)

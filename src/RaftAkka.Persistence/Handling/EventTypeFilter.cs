@@ -33,9 +33,6 @@ internal sealed class EventTypeFilter(
 
     private readonly ConcurrentDictionary<StoredType, bool> _isWanted = new();
 
-    // A class that this process lacks may derive from a type that is not sealed.
-    private readonly bool _namesBaseType = named.Any(type => !type.IsSealed);
-
     /// <summary>The manifests that are read, of those that name no class; none for all.</summary>
     public IReadOnlyList<string> Manifests { get; init; } = [];
 
@@ -49,6 +46,16 @@ internal sealed class EventTypeFilter(
     {
         if (types is null || types.Any(type => type is null || type.ContainsGenericParameters))
             yield return "The event types are null, or have a null or an open generic. Expected classes.";
+    }
+
+    /// <summary>
+    /// Whether a class that this process lacks may be one of the named types. It may derive from one that is
+    /// not sealed, or have moved to another namespace or assembly.
+    /// </summary>
+    public static bool MayBeNamed(IReadOnlyList<Type> named, StoredType stored)
+    {
+        var name = stored.Name.Split(',', '[')[0].Split('.', '+')[^1];
+        return named.Any(type => !type.IsSealed || name == type.Name || name == DerivedTypes.NameOf(type));
     }
 
     /// <param name="stored">What <see cref="ClassOf"/> has returned.</param>
@@ -99,15 +106,13 @@ internal sealed class EventTypeFilter(
         ReadOnlySpan<byte> record, StoredType stored, EventDecoder decoder)
     {
         var decoded = decoder.Decode(record);
-        if (decoded.Failure is not { IsOfMender: false } || _namesBaseType || HasNameOfNamed(stored))
+        if (decoded.Failure is not { IsOfMender: false } || MayBeNamed(named, stored))
             return decoded.OrThrow();
 
         log.Warning(
             LogId.EventClassMissing,
             "A projection or a view passes over the events of the class {0}, which this process lacks. "
-            + "A projection first waits while another instance lists the class. "
-            + "If you have renamed one of its EventTypes, give it [StoredName] with typed values, or "
-            + "convert the old events with WithEventMender.",
+            + "A projection first waits while another instance lists the class.",
             ProjectionText.Line(stored.Name, bytesMax: 400));
         Remember(stored, isWanted: false);
         return null;
@@ -141,13 +146,6 @@ internal sealed class EventTypeFilter(
     private bool NamesClass(StoredType stored) => stored.Serializer == StoredType.Json
         || named.Select(payloads.SerializerOf)
             .Any(own => own.Identifier == stored.Serializer && own is not SerializerWithStringManifest);
-
-    // A class that has moved to another namespace or assembly is still meant.
-    private bool HasNameOfNamed(StoredType stored)
-    {
-        var name = stored.Name.Split(',', '[')[0].Split('.', '+')[^1];
-        return named.Any(type => name == type.Name || name == DerivedTypes.NameOf(type));
-    }
 
     private bool Remember(StoredType stored, bool isWanted)
     {

@@ -191,4 +191,7 @@ internal enum LogId
     ViewRowsOrphaned = 1423, // A view had rows whose parent row was missing.
     ViewNotCleaned = 1424, // A view cannot remove its old data, and retries.
     ViewKeepsEvents = 1425, // The journal keeps deleted events for another release of a view.
+
+    ReleaseRefused = 1500, // A release would hide stored data or change its meaning, so it does not run.
+    ReleaseNotCompared = 1501, // The comparison with the catalog has failed, and the release runs without it.
 }

@@ -45,6 +45,9 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required Func<JournalClient> Journal { get; init; }
 
+    /// <summary>Whether the catalog lets it run; null in the simulator.</summary>
+    public ReleaseGate? Release { get; set; }
+
     /// <summary>Turns the id in the folder into the one that names this process's server.</summary>
     public required Func<byte[], byte[]> CopyIdNow { get; init; }
 
@@ -69,6 +72,10 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public override void Queue(Action work) => ViewThreads.Queue(work);
 
-    public Task<ViewPage> ReadAsync(ViewPosition position, long after, CancellationToken stop) =>
-        Journal().QueryAsync(new ReadView(Key, Selection.Encode(), position, after), stop);
+    public async Task<ViewPage> ReadAsync(ViewPosition position, long after, CancellationToken stop)
+    {
+        await Journal().PassAsync(Release, stop).ConfigureAwait(false);
+        return await Journal().QueryAsync(new ReadView(Key, Selection.Encode(), position, after), stop)
+            .ConfigureAwait(false);
+    }
 }

@@ -1,5 +1,6 @@
 using Akka.Event;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed;
@@ -68,6 +69,12 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
 
                 _followsErase = _follower.HasMetErase;
                 Discard(fault);
+            }
+            catch (ReleaseRefusedException e)
+            {
+                progress.OnAnswer(progress.LastOffset);
+                progress.OnStopped(e.Message);
+                await plan.Release!.Admitted.WaitAsync(stop).ConfigureAwait(false);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -182,6 +189,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         _buildReason ??= folder.ExplainMissingFile(plan.Layout);
         folder.Delete(plan.Layout);
         progress.OnAsking();
+        await plan.Journal().PassAsync(plan.Release, stop).ConfigureAwait(false);
         var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
         progress.OnAnswer(lastOffset: 0);
 

@@ -107,6 +107,8 @@ internal sealed class EngineServices
         var isLasting = failure is UnusableHistoryException or NotPermittedException
             or QueryFailedException { IsFinal: true } or RaftClientException { Kind: FailureKind.Permanent };
         var reason = Outcome.ReasonOf(failure);
+        if (ReleaseRefusedException.HasCaused(failure))
+            return new Failed(AggregateFailure.Unavailable, reason);
 
         // The client of an instance that stops refuses all calls for good, but another instance takes over.
         return isLasting && !Instance.IsStopping()

@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
@@ -62,7 +63,8 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
                     .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken))
                 .ConfigureAwait(false);
         }
-        catch (CommandNotAppliedException e) when (e.InnerException is MessagesPendingException)
+        catch (Exception e)
+            when (e.InnerException is MessagesPendingException || ReleaseRefusedException.HasCaused(e))
         {
             throw new AggregateCallException(AggregateFailure.Unavailable, e.Message);
         }

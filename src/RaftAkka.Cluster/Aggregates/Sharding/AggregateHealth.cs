@@ -67,7 +67,7 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
             problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));
         }
 
-        return string.Join(' ', problems.OfType<string>()) is not "" and var text
+        return string.Join(' ', problems.OfType<string>().Distinct()) is not "" and var text
             ? HealthCheckResult.Degraded(text)
             : HealthCheckResult.Healthy("No aggregate of this instance hangs, fails or is overloaded.");
     }

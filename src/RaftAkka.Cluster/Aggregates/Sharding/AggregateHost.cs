@@ -54,11 +54,12 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
         var replies = system.SystemActorOf(
             Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
-        var network = new InstanceNetwork(system, replies, stages, closed);
+        var connection = JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal);
+        var network = new InstanceNetwork(system, replies, stages, closed, connection.Release.Gate);
         var regions = types.ToDictionary(
             type => type.Class,
             type => new AggregateRegion(network, akkaRegions[type.Name], new(type, instance), calls));
-        StartCopies(system, instance.Scheduler, regions.Values);
+        StartCopies(connection, instance.Scheduler, regions.Values);
         PoolWork.Shared.RelieveDuring(
             new PoolBacklog(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
         _regions.SetResult(regions);
@@ -112,9 +113,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     }
 
     private void StartCopies(
-        ActorSystem system, WorkScheduler scheduler, IEnumerable<AggregateRegion> regions)
+        JournalConnection connection, WorkScheduler scheduler, IEnumerable<AggregateRegion> regions)
     {
-        var connection = JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal);
         if (connection.Replica is not { } replica) return;
 
         var table = _copies = new CopyTable(scheduler, CopyTable.BytesMaxFor(HeapWatch.Limit));

@@ -5,6 +5,7 @@ using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Routing;
+using RaftAkka.Persistence.Calls;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
@@ -13,8 +14,10 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 /// <param name="Replies">The <see cref="InstanceActor"/>.</param>
 /// <param name="Stages">How far the members have started.</param>
 /// <param name="Closed">The members whose connection has closed.</param>
+/// <param name="Release">Whether this instance may run its aggregates.</param>
 internal sealed record InstanceNetwork(
-    ExtendedActorSystem System, IActorRef Replies, StartStages Stages, ClosedConnections Closed);
+    ExtendedActorSystem System, IActorRef Replies, StartStages Stages, ClosedConnections Closed,
+    ReleaseGate Release);
 
 /// <summary>Carries the messages of one class through Akka. Thread-safe.</summary>
 internal sealed class ShardNetwork : IShardNetwork
@@ -61,7 +64,7 @@ internal sealed class ShardNetwork : IShardNetwork
     public event Action? EntryChanged;
 
     /// <summary>Why this instance makes no calls; null if it may.</summary>
-    public string? Obstacle => _region.Collision ?? _peers.Obstacle;
+    public string? Obstacle => _instance.Release.Refusal ?? _region.Collision ?? _peers.Obstacle;
 
     public Outcome? Refusal => Obstacle is { } obstacle
         ? new Failed(AggregateFailure.Unavailable, obstacle)

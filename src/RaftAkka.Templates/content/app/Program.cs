@@ -39,7 +39,6 @@ builder.Services.AddAkka("shop", akka => akka
         if (options.DataDirectory is "") throw Mistake("RaftCluster:DataDirectory is missing.");
     }));
 
-// Events are stored under the name, and reminders and messages under the region. So never change either.
 builder.Services.AddAggregate<Order>(Order.Name, options =>
 {
     options.Region = "orders";
