@@ -65,7 +65,7 @@ internal sealed class Payloads(
     /// <summary>Null if the application has put another serializer in place of Akka's JSON.</summary>
     public JsonSerializerSettings? JsonSettings => (Json as NewtonSoftJsonSerializer)?.Settings;
 
-    private Serializer Json => system.Serialization.FindSerializerForType(typeof(Payloads), "json");
+    public Serializer Json => system.Serialization.FindSerializerForType(typeof(Payloads), "json");
 
     public Serializer SerializerOf(Type type) =>
         system.Serialization.FindSerializerForType(type, defaultSerializer);

@@ -217,7 +217,7 @@ internal sealed class Construction
             && (origin.HasStructMark || !member.MayBeOmitted(role)));
     }
 
-    private Slot? MemberOf(ParameterInfo parameter) =>
+    public Slot? MemberOf(ParameterInfo parameter) =>
         Array.Find(_shape.Members, member => AreAlike(member.Name, parameter.Name));
 
     private bool TakesOnly(ConstructorInfo constructor, Func<Slot, bool> isPresent) =>
@@ -225,7 +225,7 @@ internal sealed class Construction
             .All(one => one.HasDefaultValue || (MemberOf(one) is { } member && isPresent(member)));
 
     // An overload without a missing member knows its default.
-    private ConstructorInfo? ConstructorFor(Func<Slot, bool> isPresent) =>
+    public ConstructorInfo? ConstructorFor(Func<Slot, bool> isPresent) =>
         _constructors.Length > 1 && !_shape.Members.All(isPresent)
             ? Array.Find(_constructors, one => TakesOnly(one, isPresent)) ?? _constructors[0]
             : _constructors.FirstOrDefault();
@@ -251,7 +251,7 @@ internal sealed class Construction
             ? (ulong?)(one.Value as ICollection)?.Count : ValueHash.Near(one.Value, one.Member.Shape);
     }
 
-    private bool RunOrDefault(ConstructorInfo? constructor, object target, Values values)
+    public bool RunOrDefault(ConstructorInfo? constructor, object target, Values values)
     {
         if (Try(() => Run(constructor, target, values))) return true;
 

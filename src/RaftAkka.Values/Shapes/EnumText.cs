@@ -51,6 +51,21 @@ internal sealed class EnumText
             ? name
             : $"{name}={stored}");
 
+    public bool IsFlags => _isFlags;
+
+    /// <summary>The names in JSON, with their numbers. Of several aliases, the stored one is first.</summary>
+    public IEnumerable<(string Name, decimal Number)> Numbers => _fields.Values.SelectMany(aliases => aliases)
+        .Select(at => (JsonNameOf(at), Convert.ToDecimal(at.GetValue(null), CultureInfo.InvariantCulture)));
+
+    /// <summary>A value's name in JSON, or the sorted names of its flags.</summary>
+    public string NamesOf(object value) => string.Join(
+        ", ",
+        (_isFlags && BitsOf(value) != 0 ? SingleBitsOf(BitsOf(value)) : [BitsOf(value)])
+            .Select(bits => _fields.TryGetValue(bits, out var aliases)
+                ? JsonNameOf(aliases[0])
+                : Usual(Enum.ToObject(_type, bits)))
+            .Order(StringComparer.Ordinal));
+
     /// <summary>The text of .NET, but a negative number has the same minus sign in every culture.</summary>
     public static string Usual(object value) =>
         value.ToString() is [.., >= '0' and <= '9'] && !Enum.IsDefined(value.GetType(), value)

@@ -47,6 +47,8 @@ internal sealed class FSharpUnion
 
     public Type Type { get; }
 
+    public IReadOnlyList<UnionCase> Cases => _cases;
+
     /// <summary>The union that a type is, or is a case of.</summary>
     /// <returns>Null for other types, and for FSharp.Core's own unions, whose cases never change.</returns>
     public static FSharpUnion? Of(Type type) =>

@@ -23,6 +23,9 @@ internal static class Immutability
             return type.GetGenericArguments().All(item => IsImmutable(item, seen));
         if (type.IsInterface || type.IsArray || type.IsPointer || type == typeof(object)) return false;
 
+        // A Nest<T> may have a field of type Nest<List<T>>, and so on for ever.
+        if (type.IsGenericType && type.Nesting() > 16) return false;
+
         // The codec only accepts the known subtypes.
         var subtypes = DerivedTypes.Of(type);
         if ((type.IsAbstract && subtypes.Count == 0) || !subtypes.All(one => IsImmutable(one.Type, seen))) return false;

@@ -48,6 +48,11 @@ internal sealed class StaticInstances
     /// <summary>The instances that are stored by their name alone, because no copy equals them.</summary>
     public (string Name, object? Value)[] Constants { get; } = [];
 
+    /// <summary>The instances that never change, and that a reader finds by their stored name.</summary>
+    public IEnumerable<(string Name, object Value)> Fixed => Constants
+        .Concat(_named.Select(one => (one.Value.Name, Value: (object?)one.Key)))
+        .Where(one => IsFixed && one.Name != Listed && one.Value?.GetType() == _shape.Type)!;
+
     /// <summary>Whether the instances of the type never change.</summary>
     public bool IsFixed { get; }
 

@@ -38,6 +38,11 @@ internal static class Types
     public static Type[]? ArgumentsAs(this Type type, params Type[] contracts) =>
         Array.Find([type, .. type.GetInterfaces()], one => one.IsMadeFrom(contracts))?.GenericTypeArguments;
 
+    /// <summary>How deeply its type arguments and element types nest.</summary>
+    public static int Nesting(this Type type) =>
+        (type.HasElementType ? [type.GetElementType()!] : type.GenericTypeArguments)
+        .Select(one => one.Nesting() + 1).DefaultIfEmpty().Max();
+
     /// <summary>The value of <c>default(T)</c>.</summary>
     public static object? Zero(this Type type) => Array.CreateInstance(type, 1).GetValue(0);
 

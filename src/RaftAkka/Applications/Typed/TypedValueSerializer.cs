@@ -58,6 +58,8 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
 
     public Shape ShapeOf(object value) => _codec.ShapeOf(NameOf(value).Type);
 
+    public Shape ShapeOfType(Type type) => _codec.ShapeOf(type);
+
     /// <summary>The path of the first field in which a copy differs; null if there is none.</summary>
     public string? DifferenceOf(object value, object? copy) =>
         copy?.GetType() != value.GetType() ? value.GetType().Display()
