@@ -21,6 +21,7 @@ const string Usage = """
                                 messages a second between its aggregates (default: 5)
       aggregate-deploy          its first minute after a deploy, with 10,000 aggregates of 1,000 events
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
+      catalog [TYPES] [ROUNDS]  a start with so many stored classes, and with one (default: 500, 5)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
@@ -62,6 +63,13 @@ switch (args)
         return 0;
     case ["serializer", ..] when args.Length <= 2 && Number(1, 7) is > 0 and var rounds:
         SerializerRun.Run(rounds);
+        return 0;
+    case ["catalog", ..] when args.Length <= 3
+        && (Number(1, 500), Number(2, 5)) is ( > 0 and <= CatalogRun.ClassesMax and var types, > 0 and var n):
+        await CatalogRun.RunAsync(types, n);
+        return 0;
+    case ["catalog-start", var directory, _]:
+        await CatalogRun.StartAsync(directory, stores: Number(2, 0));
         return 0;
     case ["recovery", ..] when args.Length <= 3 && Number(1, 1_000_000) is > 0 and var actors:
         await RecoveryRun.RunAsync(actors, args.ElementAtOrDefault(2));
