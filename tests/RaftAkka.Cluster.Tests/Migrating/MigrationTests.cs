@@ -13,6 +13,7 @@ using Manual;
 using RaftAkka.Cluster.Tests.Guarantees;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tls;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Migrating;
@@ -21,6 +22,9 @@ namespace RaftAkka.Cluster.Tests.Migrating;
 [Needs(Need.RealTime | Need.Sockets | Need.LongRun)]
 public sealed class MigrationTests : IAsyncLifetime, IDisposable
 {
+    // The page's code reads it from the working directory.
+    private const string SecretFile = "cluster.secret";
+
     private static readonly string[] Ids = ["ann", "bob", "eve"];
 
     private readonly TempFolder _folder = new();
@@ -28,11 +32,15 @@ public sealed class MigrationTests : IAsyncLifetime, IDisposable
     private readonly ConcurrentDictionary<string, int> _recovered = new();
     private readonly List<HostedNode> _instances = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public Task InitializeAsync() => File.WriteAllTextAsync(SecretFile, ClusterSecret.NewText());
 
     public Task DisposeAsync() => Task.WhenAll(_instances.Select(node => node.DisposeAsync().AsTask()));
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        File.Delete(SecretFile);
+        _folder.Dispose();
+    }
 
     [Fact]
     public async Task Remembered_entities_a_tagger_and_a_query_move_from_SQL_to_three_instances()
