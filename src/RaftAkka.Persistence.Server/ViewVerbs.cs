@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using RaftAkka.Persistence.Calls;
@@ -35,8 +36,17 @@ internal sealed class ViewVerbs(ToolConsole console)
             + "is the only filter that 'views list' still shows for the view.",
     };
 
+    private readonly Argument<string> _skipping = new("NAME") { Description = "The view's name." };
+    private readonly Argument<string> _offset = new("OFFSET") { Description = "The event's offset." };
+    private readonly Option<bool> _later = new("--later-events")
+    {
+        Description = "Also skip all later events of the event's persistence id.",
+    };
+    private readonly Argument<string> _listed = new("NAME") { Description = "The view's name." };
+
     public Verb Make() => new(
-        "views", "Lists views (read models), and makes the journal forget old views or instances.",
+        "views",
+        "Lists views (read models), skips their events, and makes the journal forget old views or instances.",
         "raftakka-journal views list --seed 127.0.0.1:4051")
     {
         new Verb(
@@ -45,6 +55,21 @@ internal sealed class ViewVerbs(ToolConsole console)
                 + "has these tab-separated fields: name, event filter (* for all events), state, instance "
                 + "id, version, offset, lag in seconds, place (machine and folder) and failure." + Statuses,
             "raftakka-journal views list --seed 127.0.0.1:4051").ReadingJournal(console, ListAsync),
+        new Verb(
+            "skip",
+            "Skips the event at which a view is stuck, on all instances. To find that event's offset, run "
+                + "'views list'. A release with other code for the view tries the event again, and skips it "
+                + "if it still fails. It is safe to run the command again." + Statuses,
+            "raftakka-journal views skip --seed 127.0.0.1:4051 orders 42") { _skipping, _offset, _later }
+            .WithJournal(console, SkipAsync),
+        new Verb(
+            "skipped",
+            "Shows the skips of a view. Each line has these tab-separated fields: offset, id, sequence "
+                + "number, time, whether the id's later events are included, and state. The state says what "
+                + "the latest release does with the event: skipped, handled, or pending if no instance has "
+                + "tried it yet." + Statuses,
+            "raftakka-journal views skipped --seed 127.0.0.1:4051 orders") { _listed }
+            .ReadingJournal(console, ListSkippedAsync),
         new Verb(
             "remove",
             "Frees the deleted events that the journal keeps for a view. When your application deletes "
@@ -84,6 +109,26 @@ internal sealed class ViewVerbs(ToolConsole console)
                 + "Nothing was removed. 'views list' shows that instance.");
     }
 
+    private static async Task<List<ListedSkip>> SkipsOfAsync(VerbRun run, string name)
+    {
+        var (key, listing) = (NameOf(name), await run.Journal.ListViewsAsync(run.Stop));
+        if (!listing.Holds.Exists(one => one.Name.SequenceEqual(key)))
+            throw ToolException.Failed($"The journal has no view '{name}'.");
+
+        var skips = await run.Journal.ListSkipsAsync(listing.Marks.SkipRevision, run.Stop);
+        return skips.FindAll(one => one.View == name);
+    }
+
+    // A stuck instance asks the journal each second.
+    private static async Task<ViewSkip?> AwaitUseAsync(VerbRun run, string name, long offset)
+    {
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(TimeSpan.FromMilliseconds(100), run.Stop))
+        {
+            var skip = (await SkipsOfAsync(run, name)).Find(one => one.Offset == offset)?.Skip;
+            if (skip is null or { IsUsed: true } || waited.Elapsed > TimeSpan.FromSeconds(5)) return skip;
+        }
+    }
+
     private async Task<int> ListAsync(VerbRun run)
     {
         var listing = await run.Journal.ListViewsAsync(run.Stop);
@@ -109,6 +154,52 @@ internal sealed class ViewVerbs(ToolConsole console)
             new { name, events, state, copy, version, offset, lagSeconds, place, failure },
             name, events, state, copy, version, offset, lagSeconds.ToString(CultureInfo.InvariantCulture),
             place, failure);
+    }
+
+    private async Task<int> SkipAsync(VerbRun run)
+    {
+        var (name, text) = (run.Line.GetRequiredValue(_skipping), run.Line.GetRequiredValue(_offset));
+        if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+            || offset == 0)
+            throw ToolException.Usage($"invalid offset '{MessageText.Line(text)}': expected 1 or more.");
+
+        var command = new SkipViewEvent(NameOf(name), offset, run.Line.GetValue(_later));
+        try
+        {
+            await run.Journal.SkipViewEventAsync(command, run.Stop);
+        }
+        catch (Exception e) when (e is KeyNotFoundException or ArgumentException or InvalidOperationException)
+        {
+            throw ToolException.Failed(MessageText.Line(e.Message));
+        }
+
+        // The instances decide whether they use the skip, so a mistyped offset has no effect. Say so.
+        var skip = await AwaitUseAsync(run, name, offset);
+        var (isUsed, laterEvents) = (skip?.IsUsed is true, skip?.CoversLater is true);
+        Write(
+            run, new { name, done = isUsed ? "skipped" : "recorded", offset, laterEvents },
+            isUsed
+                ? $"The view '{name}' skips the event at offset {offset}"
+                    + (laterEvents ? ", and the later events of its id." : ".")
+                : $"The skip is recorded, but no instance of the view '{name}' has used it yet. An instance "
+                    + $"only skips the event at offset {offset} if it fails there. 'views list' shows them.");
+        return ExitCode.Done;
+    }
+
+    private async Task<int> ListSkippedAsync(VerbRun run)
+    {
+        var lines = (await SkipsOfAsync(run, run.Line.GetRequiredValue(_listed))).Select(one =>
+        {
+            var (_, offset, skip, persistenceId, sequenceNr) = one;
+            var (time, laterEvents) = (new DateTimeOffset(skip.Ticks, TimeSpan.Zero), skip.CoversLater);
+            var state = skip.IsUsed switch { true => "skipped", false => "handled", null => "pending" };
+            return run.Format(
+                new { offset, persistenceId, sequenceNr, time, laterEvents, state },
+                offset, persistenceId, sequenceNr, time.UtcDateTime, laterEvents ? "yes" : "no", state);
+        });
+        string[] titles = ["OFFSET", "ID", "NUMBER", "TIME", "LATER EVENTS", "STATE"];
+        await new Listing(console, run.IsJson ? [] : titles).WriteAsync(lines.ToAsyncEnumerable());
+        return ExitCode.Done;
     }
 
     private async Task<int> RemoveAsync(VerbRun run)

@@ -12,6 +12,7 @@ using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Settings;
 using RaftAkka.Views.Checking;
 using RaftAkka.Views.Files;
@@ -21,8 +22,8 @@ using RaftAkka.Views.Reading;
 namespace RaftAkka.Views;
 
 /// <summary>
-/// Starts the views of an actor system. A method that takes the name of a view that this system has not
-/// started throws a <see cref="KeyNotFoundException"/>.
+/// Starts the views of an actor system. Except for <see cref="SkipAsync"/>, a method that takes the name of a
+/// view that this system has not started throws a <see cref="KeyNotFoundException"/>.
 /// </summary>
 public sealed class RaftViews : IExtension
 {
@@ -132,6 +133,34 @@ public sealed class RaftViews : IExtension
         return view.WaitAsync(
             allowsStale: false, timeout ?? TimeSpan.FromSeconds(30), new(IsAsync: true, cancellationToken))
             .AsTask();
+    }
+
+    /// <summary>
+    /// Lets a view skip the event at which it is stuck, on all instances. New code tries the event again, and
+    /// skips it if it still fails. Safe to repeat. <see cref="WaitForEndAsync"/> waits for the effect.
+    /// </summary>
+    /// <param name="name">A view that this system has started, or one of the default journal.</param>
+    /// <param name="offset">The event's offset, as the status, the log and the health check name it.</param>
+    /// <param name="laterEvents">Whether to skip all later events of that event's id, too.</param>
+    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <exception cref="KeyNotFoundException">The journal has no such view.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The offset is that of no event or of an erase, or every instance has passed it.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">An import runs, or the views have 1,000 skips.</exception>
+    public Task SkipAsync(
+        string name, long offset, bool laterEvents = false, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(offset);
+        var key = Encoding.UTF8.GetBytes(name);
+        if (!ProjectionRecord.IsName(key))
+            throw new KeyNotFoundException($"The journal has no view '{MessageText.Line(name)}'.");
+
+        RaftPersistence.Get(_system);
+        var journal = _started.GetValueOrDefault(name)?.Plan.Journal()
+            ?? JournalConnection.Of(_system, RaftPersistence.JournalPluginId).Client;
+        return journal.SkipViewEventAsync(new SkipViewEvent(key, offset, laterEvents), cancellationToken);
     }
 
     /// <summary>How far this instance's file has got. It does not ask the journal.</summary>

@@ -271,6 +271,13 @@ internal sealed class JournalInvariants
         }
 
         Require(All(ViewKeys.KeptIndex).Count == kept.Count, "each key of that index has its kept event");
+
+        var views = HoldTable.Read(_state);
+        foreach (var (key, _) in All(ViewKeys.Skips))
+            Require(
+                views.Exists(view => view.Name.SequenceEqual(ViewKeys.Split(key).Name))
+                    && ViewMarks.Read(_state).SkipRevision > 0,
+                "a skip belongs to a view, and has raised the revision");
     }
 
     private bool IsInUse(long number) => _ids.ContainsKey(number) || _erasing.Contains(number);

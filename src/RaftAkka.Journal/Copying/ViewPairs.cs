@@ -7,8 +7,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Copying;
 
 /// <summary>
-/// The state of views in a copy: their holds, their kept events, and the places of their files, which a purge
-/// must know. The target's holds get another token, so every file is built again, and needs no notices.
+/// The state of views in a copy: their holds, skips and kept events, and the places of their files, which a
+/// purge must know. The target's holds get another token, so every file is built again, and needs no notices.
 /// </summary>
 internal sealed class ViewPairs(
     IStateWriter state, Counters counters, ImportLock closed, HoldTable holds, KeptEvents kept)
@@ -35,15 +35,20 @@ internal sealed class ViewPairs(
             if (!IsValid(key, value)) throw new InvalidDataException("a key is not of a view");
     }
 
+    /// <summary>Servers below feature level 7 take no such page.</summary>
+    public static bool HasSkips(PairPage page) => page.ReadPairs().Exists(pair => IsSkip(pair.Key));
+
     public JournalReply Import(ImportViews import)
     {
         var pairs = import.Pairs.ReadPairs();
-        var offsets = pairs.Where(pair => IsKept(pair.Key)).Select(pair => Keys.Position(pair.Key));
+        var offsets = pairs.Where(pair => IsKept(pair.Key) || IsSkip(pair.Key))
+            .Select(pair => Keys.Position(pair.Key));
         if (!closed.IsHeld || offsets.Any(offset => offset > counters.LastOffset)) return new NotImporting();
 
         foreach (var (key, value) in pairs)
             if (IsHold(key)) PutHold(NamedHold.Decode(key, value), import.Token);
             else if (IsKept(key)) kept.Put(Keys.Position(key), value);
+            else if (IsSkip(key)) new SkipTable(state).Put(key, ViewSkip.Decode(value));
             else state.Put(key, value);
         return Done.Instance;
     }
@@ -52,10 +57,12 @@ internal sealed class ViewPairs(
 
     private static bool IsKept(ReadOnlySpan<byte> key) => key.StartsWith(ViewKeys.Kept);
 
+    private static bool IsSkip(ReadOnlySpan<byte> key) => key.StartsWith(ViewKeys.Skips);
+
     // Only what stays the same while a copy of the application runs.
     private static ReadOnlySpan<byte> Exported(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (IsKept(key)) return value;
+        if (IsKept(key) || IsSkip(key)) return value;
         if (IsHold(key)) return (ViewHold.Decode(value) with { Token = 0 }).Encode();
 
         var report = CopyReport.Decode(value);
@@ -70,6 +77,10 @@ internal sealed class ViewPairs(
                 && !EraseNotices.IsNotice(value);
 
         var (name, copy) = ViewKeys.Split(key);
+        if (IsSkip(key))
+            return ProjectionRecord.IsName(name) && copy.Length == sizeof(long) && Keys.Position(key) > 0
+                && ViewSkip.Decode(value).Orders > 0;
+
         return key.StartsWith(ViewKeys.Copies) && ProjectionRecord.IsName(name)
             && ProjectionRecord.IsName(copy) && CopyReport.Decode(value).Time == 0;
     }

@@ -26,6 +26,7 @@ internal sealed class Erasures(
     private const int BytesPerKey = 4096;
 
     private readonly ProjectionTraces _traces = new(state, counters, projections);
+    private readonly SkipTable _skips = new(state);
 
     // The numbers of the unfinished erases. The engine skips the keys of finished ones slowly.
     private readonly SortedSet<long> _unfinished = ReadUnfinished(state);
@@ -86,6 +87,7 @@ internal sealed class Erasures(
         {
             EraseMarks.Put(state, name, ++counters.LastOffset);
             notices.Add(name, counters.LastOffset);
+            _skips.RemoveOfId(name);
             erasePolls.OnErased(name, counters.LastOffset);
             kept.BeginErasing(name, counters.LastOffset);
         }

@@ -56,6 +56,7 @@ internal static class JournalReads
             ReadView query => AnswerCodec.Encode(ViewAnswers.Read(query, view, end.LastOffset, items)),
             FindDeleted query => AnswerCodec.Encode(ViewAnswers.Search(query, view)),
             ListViews query => AnswerCodec.Encode(ViewAnswers.List(query, view, items)),
+            ListSkips query => AnswerCodec.Encode(SkipTable.List(query, view, items)),
             ExportViews query => AnswerCodec.Encode(ViewPairs.Read(query, view, items)),
             _ => throw new InvalidDataException($"{request.GetType().Name} is no query of the state"),
         };

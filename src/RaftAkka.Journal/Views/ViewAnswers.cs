@@ -32,7 +32,10 @@ internal static class ViewAnswers
             if (isFull) reached = merged.Offset - 1;
         }
 
-        return new ViewPage(FileVerdict.Valid, reached, last, marks.PurgeThrough, items.WrittenMemory);
+        return new ViewPage(FileVerdict.Valid, reached, last, marks.PurgeThrough, items.WrittenMemory)
+        {
+            SkipRevision = marks.SkipRevision,
+        };
     }
 
     public static DeletedSearch Search(FindDeleted query, IStateReader state)

@@ -11,6 +11,8 @@ namespace RaftAkka.Persistence.Views;
 internal sealed class ViewCommands(
     IStateWriter state, Counters counters, HoldTable holds, KeptEvents kept, EraseNotices notices)
 {
+    private readonly SkipTable _skips = new(state);
+
     public JournalReply Apply(ViewCommand command, long now) => command switch
     {
         RegisterView register => Register(register),
@@ -18,6 +20,8 @@ internal sealed class ViewCommands(
         ReportCopy report => Report(report, now),
         ForgetCopy forget => Forget(forget),
         RemoveView remove => Remove(remove, now),
+        SkipViewEvent skip => Skip(skip, now),
+        DecideSkip decide => _skips.Decide(decide),
         ReleaseEvents release => kept.Release(release),
         BeginViewPurge => BeginPurge(),
         DropNotices drop => Drop(drop.Through),
@@ -29,6 +33,7 @@ internal sealed class ViewCommands(
     {
         foreach (var one in holds.All)
             holds.Put(one with { Hold = one.Hold with { Token = one.Hold.Token ^ gap.Resumed } });
+        _skips.RemoveAfter(gap.Survived);
     }
 
     private JournalReply Register(RegisterView register)
@@ -100,10 +105,19 @@ internal sealed class ViewCommands(
 
         holds.Remove(hold);
         if (HoldsOf(remove.Name).Count == 0)
+        {
             foreach (var (key, _) in copies) state.Delete(key);
+            _skips.RemoveOfView(remove.Name);
+        }
+
         if (holds.All.Count == 0) notices.Drop(counters.LastOffset);
         return Done.Instance;
     }
+
+    // A report may be 10 s old, but a needless skip is harmless: a copy only uses it if the event fails.
+    private JournalReply Skip(SkipViewEvent skip, long now) => HoldsOf(skip.Name).Count == 0
+        ? new UnknownView()
+        : _skips.Skip(skip, CopiesOf(skip.Name.Span).Exists(copy => copy.Report.Offset < skip.Offset), now);
 
     private Done BeginPurge()
     {

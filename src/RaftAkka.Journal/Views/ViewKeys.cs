@@ -9,6 +9,7 @@ namespace RaftAkka.Persistence.Views;
 /// Va                       offsets of erases and purges          (ViewMarks)
 /// Vc length name copy      a copy's last report                  (CopyReport)
 /// Vh length name selection the hold of a view                    (ViewHold)
+/// Vj length name offset    an event that the view may skip       (ViewSkip)
 /// Vk offset                the record of a deleted event         (KeptEvents)
 /// Vn hash offset           nothing: that event is of the id with that hash
 /// Vr offset                the notice of an erase                (EraseNotices)
@@ -22,6 +23,8 @@ internal static class ViewKeys
     public static ReadOnlySpan<byte> Copies => "Vc"u8;
 
     public static ReadOnlySpan<byte> Holds => "Vh"u8;
+
+    public static ReadOnlySpan<byte> Skips => "Vj"u8;
 
     public static ReadOnlySpan<byte> Kept => "Vk"u8;
 

@@ -43,19 +43,26 @@ internal sealed record ViewHold(long Token, bool IsWhole)
 /// <param name="PurgeThrough">The journal's last offset when the last purge began.</param>
 internal sealed record ViewMarks(long LastErase, long DroppedThrough, long PurgeThrough)
 {
+    /// <summary>Counts the changes of the <see cref="SkipTable"/>. It is 0 below feature level 7.</summary>
+    public long SkipRevision { get; init; }
+
     public static ViewMarks Read(IStateReader state) =>
         state.Find(ViewKeys.Marks) is { } stored ? Decode(stored) : new(0, 0, 0);
 
     public static ViewMarks Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
-        return new(fields.Number(), fields.Number(), fields.Number());
+        return new(fields.Number(), fields.Number(), fields.Number())
+        {
+            SkipRevision = fields.HasMore ? fields.Number() : 0,
+        };
     }
 
     public void Write(IStateWriter state)
     {
         using var fields = new Packer();
         fields.Number(LastErase).Number(DroppedThrough).Number(PurgeThrough);
+        if (SkipRevision > 0) fields.Number(SkipRevision);
         state.Put(ViewKeys.Marks, fields.Written);
     }
 }

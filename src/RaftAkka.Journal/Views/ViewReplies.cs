@@ -17,6 +17,25 @@ internal sealed record ViewInUse : JournalRefusal;
 /// <summary>A step has looked at the kept events up to an offset, and more follow.</summary>
 internal sealed record ReleaseContinues(long After) : JournalReply;
 
+/// <summary>Why the journal records no skip. The numbers are part of the format.</summary>
+internal enum SkipObstacle
+{
+    NoEvent = 0,
+
+    /// <summary>The offset is that of an erase's notice.</summary>
+    IsErase = 1,
+
+    /// <summary>An unfinished erase has yet to delete the event.</summary>
+    IsErased = 2,
+
+    /// <summary>All copies have reported that offset or a later one.</summary>
+    HasPassed = 3,
+    TooMany = 4,
+}
+
+/// <summary>The refusal of <see cref="SkipViewEvent"/>.</summary>
+internal sealed record SkipRefused(SkipObstacle Obstacle) : JournalRefusal;
+
 /// <summary>Whether a file can continue. The numbers are part of the format.</summary>
 internal enum FileVerdict
 {
@@ -43,6 +62,9 @@ internal sealed record ViewPage(
     ReadOnlyMemory<byte> Items = default)
 {
     public const int BytesMax = 256 * 1024;
+
+    /// <summary>See <see cref="ViewMarks"/>. It is 0 unless the file is valid.</summary>
+    public long SkipRevision { get; init; }
 }
 
 /// <summary>How a step of the search has ended. The numbers are part of the format.</summary>

@@ -35,6 +35,30 @@ internal sealed record ForgetCopy(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte
 internal sealed record RemoveView(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection)
     : NamedViewCommand(Name);
 
+/// <summary>
+/// An operator lets a view skip an event. A duplicate also applies to the copies that have got stuck at it
+/// since. No command takes <paramref name="CoversLater"/> back.
+/// </summary>
+internal sealed record SkipViewEvent(ReadOnlyMemory<byte> Name, long Offset, bool CoversLater)
+    : NamedViewCommand(Name);
+
+/// <summary>What a copy has found at an event that it may skip. The numbers are part of the format.</summary>
+internal enum SkipOutcome
+{
+    Handled = 0,
+    Failed = 1,
+
+    /// <summary>The copy was stuck at the event when the operator skipped it.</summary>
+    Ordered = 2,
+}
+
+/// <summary>
+/// A copy decides whether its code uses a skip. The first decision stands, unless the outcome is
+/// <see cref="SkipOutcome.Ordered"/>.
+/// </summary>
+internal sealed record DecideSkip(ReadOnlyMemory<byte> Name, long Offset, string Code, SkipOutcome Outcome)
+    : NamedViewCommand(Name);
+
 /// <summary>Deletes some kept events after an offset that no hold selects any more.</summary>
 internal sealed record ReleaseEvents(long After) : ViewCommand;
 
@@ -45,7 +69,11 @@ internal sealed record BeginViewPurge : ViewCommand;
 internal sealed record DropNotices(long Through) : ViewCommand;
 
 /// <summary>Stores what <see cref="ExportViews"/> has read, and gives the holds a token.</summary>
-internal sealed record ImportViews(PairPage Pairs, long Token) : JournalCommand;
+internal sealed record ImportViews(PairPage Pairs, long Token) : JournalCommand
+{
+    /// <summary>Whether the pairs may have skips, which need feature level 7.</summary>
+    public bool HasSkips { get; init; }
+}
 
 /// <summary>Reads a view's events, deleted or not, and the notices of all erases, after an offset.</summary>
 internal sealed record ReadView(
@@ -58,6 +86,9 @@ internal sealed record FindDeleted(ReadOnlyMemory<byte> Selection, SearchPlace F
 
 /// <summary>Reads a page of the marks, reports and holds, after a key.</summary>
 internal sealed record ListViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
+
+/// <summary>Reads a page of the skips of all views, after a key.</summary>
+internal sealed record ListSkips(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
 
 /// <summary>Reads a page of what a copy of the journal needs for views, after a key.</summary>
 internal sealed record ExportViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;

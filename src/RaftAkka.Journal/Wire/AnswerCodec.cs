@@ -119,10 +119,12 @@ internal static class AnswerCodec
 
     public static byte[] Encode(QueueStart start) => new ReplyFrame(ReplyCode.Done, start.First).Encode();
 
+    // The revision shares the verdict's number, because 0.8.0 takes an unknown verdict for a valid file.
     public static byte[] Encode(ViewPage page)
     {
         using var fields = new Packer();
-        fields.Number((long)page.Verdict).Number(page.Reached).Number(page.LastOffset);
+        fields.Number((page.SkipRevision << 4) + (long)page.Verdict);
+        fields.Number(page.Reached).Number(page.LastOffset);
         return [.. fields.Number(page.PurgeThrough).Written, .. page.Items.Span];
     }
 
@@ -169,8 +171,12 @@ internal static class AnswerCodec
     private static ViewPage DecodeViewPage(ReadOnlyMemory<byte> bytes)
     {
         var fields = new Unpacker(bytes.Span);
-        var verdict = (FileVerdict)fields.Number();
-        return new(verdict, fields.Number(), fields.Number(), fields.Number(), fields.RestOf(bytes));
+        var (revision, verdict) = Math.DivRem(fields.Number(), 1 << 4);
+        return new(
+            (FileVerdict)verdict, fields.Number(), fields.Number(), fields.Number(), fields.RestOf(bytes))
+        {
+            SkipRevision = revision,
+        };
     }
 
     private static Packer WriteStart(Packer fields, Page page) =>

@@ -39,6 +39,8 @@ internal static class CommandCheck
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
         if (command is ProjectionCommand ofProjection) CheckProjection(ofProjection);
         if (command is ImportViews views) ViewPairs.Check(views.Pairs);
+        if (command is ImportViews { HasSkips: false } early && ViewPairs.HasSkips(early.Pairs))
+            throw new InvalidDataException("a view's skip needs a later format than the request has");
         if (command is NamedViewCommand ofView) ViewFrames.Check(ofView);
         if (!frame.Edits.IsEmpty) CheckEdits(frame.Edits.Span, command, frame.Level);
         if (command is StoreOffset store) CheckEffects(store, frame.Level);

@@ -29,6 +29,7 @@ internal enum ReplyCode
     ViewInUse = 21,
     CommandAlreadyStored = 22,
     MessageNotPending = 23,
+    SkipRefused = 30,
 }
 
 /// <summary>
@@ -110,6 +111,7 @@ internal static class ReplyCodec
             (ReplyCode.NotReached, _) => new NotReached(Offset: frame.N1),
             (ReplyCode.TooManyViews, _) => new TooManyViews(),
             (ReplyCode.ViewInUse, _) => new ViewInUse(),
+            (ReplyCode.SkipRefused, _) => new SkipRefused((SkipObstacle)frame.N1),
             (ReplyCode.CommandAlreadyStored, _) => new CommandAlreadyStored(),
             (ReplyCode.MessageNotPending, _) => new MessageNotPending(),
             _ => throw new InvalidDataException(
@@ -152,6 +154,7 @@ internal static class ReplyCodec
         ReleaseContinues more => new(ReplyCode.More, more.After),
         TooManyViews => new(ReplyCode.TooManyViews),
         ViewInUse => new(ReplyCode.ViewInUse),
+        SkipRefused refused => new(ReplyCode.SkipRefused, (long)refused.Obstacle),
         CommandAlreadyStored => new(ReplyCode.CommandAlreadyStored),
         MessageNotPending => new(ReplyCode.MessageNotPending),
         _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),

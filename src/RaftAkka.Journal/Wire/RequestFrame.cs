@@ -82,6 +82,8 @@ internal enum FrameKind
     ChangeCatalog = 115,
     ReadCatalog = 116,
 
+    SkipViewEvent = 124,
+    ListSkips = 125,
     StoreLargeDecision = 126,
 }
 
@@ -179,7 +181,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var level = (byte)(version - Version);
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
         var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds
-            || (level, kind) is (LevelOfHeaders, FrameKind.StoreDecisions);
+            || (level, kind) is (LevelOfHeaders, FrameKind.StoreDecisions)
+            || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews);
 
         // Later clients recognize a server that lacks a query by these words, too.
         if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)
@@ -241,6 +244,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         FrameKind.ChangeReminders => source is Source.Id or Source.All,
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
         >= FrameKind.RegisterView and <= FrameKind.ExportViews => source == Source.All,
+        FrameKind.SkipViewEvent or FrameKind.ListSkips => source == Source.All,
         FrameKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };

@@ -1,3 +1,4 @@
+using System.Text;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Views;
@@ -21,10 +22,24 @@ internal static class ViewFrames
         ReportCopy report => OfReport(report),
         ForgetCopy forget => Of(FrameKind.ForgetCopy, forget.Name) with { Data = forget.Copy },
         RemoveView remove => Of(FrameKind.RemoveView, remove.Name) with { Data = remove.Selection },
+        SkipViewEvent skip =>
+            Of(FrameKind.SkipViewEvent, skip.Name) with { N1 = skip.Offset, N2 = skip.CoversLater ? 1 : 0 },
+        DecideSkip decide => Of(FrameKind.SkipViewEvent, decide.Name) with
+        {
+            N1 = decide.Offset,
+            N3 = (long)decide.Outcome,
+            Data = Encoding.UTF8.GetBytes(decide.Code),
+        },
+        ListSkips list => Of(FrameKind.ListSkips) with { Data = list.After },
         ReleaseEvents release => Of(FrameKind.ReleaseEvents) with { N1 = release.After },
         BeginViewPurge => Of(FrameKind.BeginViewPurge),
         DropNotices drop => Of(FrameKind.DropNotices) with { N2 = drop.Through },
-        ImportViews import => Of(FrameKind.ImportViews) with { N5 = import.Token, Data = import.Pairs.Bytes },
+        ImportViews import => Of(FrameKind.ImportViews) with
+        {
+            Level = import.HasSkips ? RequestFrame.LevelOfCatalog : default,
+            N5 = import.Token,
+            Data = import.Pairs.Bytes,
+        },
         ReadView read => Of(FrameKind.ReadView, read.Name) with
         {
             N1 = read.After,
@@ -54,10 +69,18 @@ internal static class ViewFrames
         FrameKind.ReportCopy => ReportOf(frame),
         FrameKind.ForgetCopy => new ForgetCopy(frame.Name, Copy: frame.Data),
         FrameKind.RemoveView => new RemoveView(frame.Name, Selection: frame.Data),
+        FrameKind.SkipViewEvent when frame.Data.IsEmpty =>
+            new SkipViewEvent(frame.Name, Offset: frame.N1, CoversLater: frame.N2 > 0),
+        FrameKind.SkipViewEvent => new DecideSkip(
+            frame.Name, Offset: frame.N1, Encoding.UTF8.GetString(frame.Data.Span), (SkipOutcome)frame.N3),
+        FrameKind.ListSkips => new ListSkips(After: frame.Data),
         FrameKind.ReleaseEvents => new ReleaseEvents(After: frame.N1),
         FrameKind.BeginViewPurge => new BeginViewPurge(),
         FrameKind.DropNotices => new DropNotices(Through: frame.N2),
-        FrameKind.ImportViews => new ImportViews(new PairPage(frame.Data), Token: frame.N5),
+        FrameKind.ImportViews => new ImportViews(new PairPage(frame.Data), Token: frame.N5)
+        {
+            HasSkips = frame.Level == RequestFrame.LevelOfCatalog,
+        },
         FrameKind.ReadView => new ReadView(
             frame.Name, Selection: frame.Data,
             new ViewPosition(Token: frame.N5, BegunAt: frame.N2, Offset: frame.N3, Hash: frame.N4),
@@ -76,6 +99,9 @@ internal static class ViewFrames
             throw new InvalidDataException("a view's name is empty, too long, or has other characters");
         if (command is ReportCopy report && !ProjectionRecord.IsName(report.Copy.Span))
             throw new InvalidDataException("a copy's id is empty, too long, or has other characters");
+        if (command is DecideSkip decide
+            && (decide.Code.Length > ViewSkip.CodeLengthMax || !Enum.IsDefined(decide.Outcome)))
+            throw new InvalidDataException("a skip's code is too long, or its outcome is unknown");
 
         if (command is RegisterView register) ViewSelection.Decode(register.Selection.Span);
         if (command is EndSearch end) ViewSelection.Decode(end.Selection.Span);

@@ -139,8 +139,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             _lastOffset = to;
             if (edits > 0) Execute(new ImportReminders(reminders.ToArray()));
             if (projections.Length > 0) Execute(new ImportProjections(new PairPage(projections.ToArray())));
-            if (views.Length > 0)
-                Execute(new ImportViews(new PairPage(views.ToArray()), Random.Shared.NextInt64()));
+            if (views.Length > 0 && new PairPage(views.ToArray()) is var page)
+                Execute(
+                    new ImportViews(page, Random.Shared.NextInt64()) { HasSkips = ViewPairs.HasSkips(page) });
             views.Clear();
             if (keys.Length > 0) Execute(new ImportKeys(keys.ToArray()));
             keys.Clear();

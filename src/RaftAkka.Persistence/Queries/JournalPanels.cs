@@ -21,7 +21,7 @@ internal sealed record JournalPanels(
         [.. survey.Projections.Select(one =>
             new Projection(one.Name, StateOf(one), (long)one.Lag.TotalSeconds, one.Offset, one.Skipped))],
         [.. survey.Views.OrderByDescending(copy => copy.Report.Time).Take(CopiesMax)
-            .Select(copy => ViewOf(copy, survey.At))
+            .Select(copy => ViewOf(copy, survey.At) with { Skipped = SkipsOf(copy.View, survey) })
             .OrderBy(view => view.Name, StringComparer.Ordinal)
             .ThenBy(view => view.Instance, StringComparer.Ordinal)],
         [.. survey.Limits()]);
@@ -41,6 +41,14 @@ internal sealed record JournalPanels(
         _ => "current",
     };
 
+    private static string SkipsOf(string view, JournalSurvey survey) =>
+        survey.Skips.Where(one => one.View == view && one.Skip.IsUsed is true).ToList() switch
+        {
+            [] => "0",
+            { Count: > 3 } many => $"{many.Count}",
+            var few => $"{few.Count} (offset {string.Join(", ", few.Select(one => one.Offset))})",
+        };
+
     private static View ViewOf(ListedCopy copy, DateTimeOffset now) => new(
         copy.View, new CopyId(copy.Id).Server ?? copy.Report.Place.Split(':')[0], StateOf(copy.Report, now),
         copy.Report.LagTicks / TimeSpan.TicksPerSecond, copy.Report.Offset,
@@ -50,5 +58,9 @@ internal sealed record JournalPanels(
 
     /// <summary>The last report of one copy, and the age of that report.</summary>
     public sealed record View(
-        string Name, string Instance, string State, long LagSeconds, long Offset, long AgeSeconds);
+        string Name, string Instance, string State, long LagSeconds, long Offset, long AgeSeconds)
+    {
+        /// <summary>How many skips the view's latest code uses, with the offsets of a few.</summary>
+        public string Skipped { get; init; } = "0";
+    }
 }

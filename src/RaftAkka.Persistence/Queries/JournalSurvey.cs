@@ -2,6 +2,7 @@ using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Queries;
 
@@ -16,6 +17,9 @@ internal sealed record JournalSurvey(
 {
     /// <summary>What the reader's role may not list, such as <c>views</c>.</summary>
     public IReadOnlyList<string> Refused { get; init; } = [];
+
+    /// <summary>The skips of all views.</summary>
+    public IReadOnlyList<ListedSkip> Skips { get; init; } = [];
 
     /// <summary>Sentences about what the survey may have missed. None of them is a problem.</summary>
     public IEnumerable<string> Limits()
@@ -70,9 +74,11 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
             .ConfigureAwait(false);
         var views = await TryAsync("views", refused, () => journal.ListViewsAsync(token))
             .ConfigureAwait(false);
+        var skips = await journal.ListSkipsAsync(views?.Marks.SkipRevision ?? 0, token).ConfigureAwait(false);
         return new JournalSurvey(now, overdue ?? new([], false), projections ?? [], views?.Copies ?? [])
         {
             Refused = refused,
+            Skips = skips,
         };
     }
 

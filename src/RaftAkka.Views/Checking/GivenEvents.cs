@@ -33,6 +33,8 @@ internal sealed class GivenEvents : IEventSource
     /// <summary>The events that match the view's prefixes and its tag.</summary>
     public PendingEvent[] Selected { get; }
 
+    public ViewSkips? Skips => null;
+
     public Task<bool> HasEventAsync(long offset, CancellationToken stop) => Task.FromResult(true);
 
     public Task<bool> HasErasedAsync(CancellationToken stop) => Task.FromResult(false);

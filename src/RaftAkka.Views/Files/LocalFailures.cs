@@ -10,6 +10,8 @@ internal sealed class LocalFailures
 {
     private Exception? _first;
 
+    public bool HasAny => _first is not null;
+
     public void OnFailure(Exception error) =>
         _first ??= SqliteText.IsOfThisMachine(error) ? error : null;
 

@@ -35,6 +35,7 @@ internal sealed class ViewFile : IDisposable
         IsBuilt = Read("IsBuilt") > 0;
         PurgedThrough = Read("PurgedThrough");
         Orphans = new OrphanRows(_connection);
+        Skips = new AppliedSkips(_connection);
     }
 
     public string Path { get; }
@@ -55,6 +56,8 @@ internal sealed class ViewFile : IDisposable
     public ViewPosition Position { get; private set; }
 
     public OrphanRows Orphans { get; }
+
+    public AppliedSkips Skips { get; }
 
     /// <summary>Whether it has ever reached the journal's end.</summary>
     public bool IsBuilt { get; private set; }

@@ -49,6 +49,8 @@ internal sealed class WriteConnection : IDisposable
 
     public bool IsFenced => _fencer is not null;
 
+    public bool HasDiskFailed => _failures.HasAny;
+
     /// <summary>Whether <see cref="Begin"/> was called since the last commit.</summary>
     public bool HasBegun => _transaction is not null;
 

@@ -3,7 +3,13 @@ namespace RaftAkka.Views.Following;
 /// <summary>Where a file's events come from: the journal, or a test.</summary>
 internal interface IEventSource
 {
-    /// <summary>Whether the event at an offset still exists. An erase or a restore can remove it.</summary>
+    /// <summary>Null if no operator can skip its events.</summary>
+    ViewSkips? Skips { get; }
+
+    /// <summary>
+    /// Whether the event at an offset is still to be handled. An erase or a restore can remove it, and a
+    /// change of the skips may concern it.
+    /// </summary>
     Task<bool> HasEventAsync(long offset, CancellationToken stop);
 
     /// <summary>Whether any id was erased, so that a foreign key may have lost its parent.</summary>

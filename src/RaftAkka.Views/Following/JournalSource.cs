@@ -4,12 +4,15 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>Asks the journal about the events of a file.</summary>
-internal sealed class JournalSource(ViewPlan plan, ViewFile file) : IEventSource
+internal sealed class JournalSource(ViewPlan plan, ViewFile file, ViewSkips skips) : IEventSource
 {
+    public ViewSkips Skips => skips;
+
     public async Task<bool> HasEventAsync(long offset, CancellationToken stop)
     {
         var page = await plan.ReadAsync(file.Position, offset - 1, stop).ConfigureAwait(false);
-        return Page.ReadItems(page.Items).FirstOrDefault().Position == offset;
+        return page.SkipRevision == skips.Revision
+            && Page.ReadItems(page.Items).FirstOrDefault().Position == offset;
     }
 
     public async Task<bool> HasErasedAsync(CancellationToken stop)

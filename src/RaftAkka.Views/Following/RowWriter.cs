@@ -17,6 +17,8 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     private volatile Parts? _parts;
     private ArraySegment<PendingEvent>? _together;
 
+    public bool HasDiskFailed => _parts?.Writer.HasDiskFailed is true;
+
     protected override string AbandonedText =>
         "It can store nothing. Let handlers heed their CancellationToken.";
 

@@ -19,6 +19,9 @@ namespace RaftAkka.Views.Following;
 internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress, IEventSource source)
     : IWatchedWorker
 {
+    // A longer back-off asks the journal this often whether a skip or an erase has ended it.
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
     private readonly EventAttempts _attempts = new(plan);
     private readonly BatchSize _size = new(plan.Limits, plan.BatchTimeMax);
     private RowWriter? _writer;
@@ -66,11 +69,25 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         return retired;
     }
 
-    // An erase of its id, or a restore, ends the wait for a handler that hangs.
-    async Task<bool?> IWatchedWorker.IsWantedAsync(ProjectionBatch batch, CancellationToken stop)
-    {
-        if (batch.Running?.Event.Offset is not { } offset) return true;
+    // A skip, an erase of its id, or a restore ends the wait for a handler that hangs.
+    Task<bool?> IWatchedWorker.IsWantedAsync(ProjectionBatch batch, CancellationToken stop) =>
+        batch.Running?.Event.Offset is { } offset
+            ? HasEventAsync(offset, stop)
+            : Task.FromResult<bool?>(true);
 
+    Task<Interruption?> IWatchedWorker.ReportAsync(
+        ProjectionBatch batch, PendingEvent running, RecordFailure status, CancellationToken stop)
+    {
+        // Without a time limit, a handler that hangs never fails, so each report counts as a failure.
+        var hasLimit = plan.Limits.HandlerTimeout is not null;
+        source.Skips?.OnRunningLong(running.Offset, countsAsFailure: !hasLimit);
+        Show(running, status, cure: "");
+        return Task.FromResult<Interruption?>(source.Skips is { IsTrialOver: true } ? new ClaimLost() : null);
+    }
+
+    // Null without an answer.
+    private async Task<bool?> HasEventAsync(long offset, CancellationToken stop)
+    {
         try
         {
             return await source.HasEventAsync(offset, stop).ConfigureAwait(false);
@@ -79,13 +96,6 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         {
             return null;
         }
-    }
-
-    Task<Interruption?> IWatchedWorker.ReportAsync(
-        ProjectionBatch batch, PendingEvent running, RecordFailure status, CancellationToken stop)
-    {
-        Show(running, status);
-        return Task.FromResult<Interruption?>(null);
     }
 
     private async Task<int> HandleSinglyAsync(
@@ -99,7 +109,8 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
 
         await RetireAsync().ConfigureAwait(false);
         if (interruption is EventFailure failure && !await PassesAsync(failure, stop).ConfigureAwait(false))
-            await BackOffAsync(failure, stop).ConfigureAwait(false);
+            await BackOffAsync(failure, FailureCauses.Of(failure, writer.HasDiskFailed), stop)
+                .ConfigureAwait(false);
         return 0;
     }
 
@@ -161,13 +172,24 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         return true;
     }
 
-    private Task BackOffAsync(EventFailure failure, CancellationToken stop)
+    private async Task BackOffAsync(EventFailure failure, FailureCause cause, CancellationToken stop)
     {
         if (SqliteText.IsDamage(failure.Error)) ExceptionDispatchInfo.Throw(failure.Error);
 
         var status = _attempts.OnFailure(failure with { Error = Explain(failure.Error) });
-        Show(failure.Event, (RecordFailure)status);
-        return plan.DelayAsync(plan.Limits.Backoff(_attempts.Failures), stop);
+        source.Skips?.OnFailure(failure.Event.Offset, cause);
+        var hasCure = source.Skips is not null && cause != FailureCause.Instance;
+        Show(failure.Event, (RecordFailure)status, hasCure ? plan.CureFor(failure.Event) : "");
+        if (source.Skips is { IsTrialOver: true }) return;
+
+        var rest = plan.Limits.Backoff(_attempts.Failures);
+        for (; rest > LookInterval; rest -= LookInterval)
+        {
+            await plan.DelayAsync(LookInterval, stop).ConfigureAwait(false);
+            if (await HasEventAsync(failure.Event.Offset, stop).ConfigureAwait(false) is false) return;
+        }
+
+        await plan.DelayAsync(rest, stop).ConfigureAwait(false);
     }
 
     private Exception Explain(Exception error) => plan.Interceptors.Name(CauseOf(error));
@@ -183,9 +205,10 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         _ => error,
     };
 
-    private void Show(PendingEvent stuck, RecordFailure status)
+    private void Show(PendingEvent stuck, RecordFailure status, string cure)
     {
         _stuckAt = stuck.Offset;
-        progress.OnStuck(ProjectionText.AsSentence(Encoding.UTF8.GetString(status.Text.Span)), file.IsBuilt);
+        var sentence = ProjectionText.AsSentence(Encoding.UTF8.GetString(status.Text.Span));
+        progress.OnStuck($"{sentence} {cure}".TrimEnd(), file.IsBuilt);
     }
 }

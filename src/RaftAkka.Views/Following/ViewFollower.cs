@@ -14,7 +14,8 @@ namespace RaftAkka.Views.Following;
 /// state, which checks the file's position. A poll only says when to read.
 /// </summary>
 internal sealed class ViewFollower(
-    ViewPlan plan, FolderCleaner cleaner, ViewFile file, ViewGate gate, ViewProgress progress)
+    ViewPlan plan, FolderCleaner cleaner, ViewFile file, ViewGate gate, ViewProgress progress,
+    ViewSkips skips)
 {
     // No poll ends at an erase or a purge.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
@@ -22,7 +23,7 @@ internal sealed class ViewFollower(
     // The time for the waiting queries to open a file that an erase has outdated already.
     private static readonly TimeSpan LastQueriesTime = TimeSpan.FromSeconds(1);
 
-    private readonly ViewBatches _batches = new(plan, file, progress, new JournalSource(plan, file));
+    private readonly ViewBatches _batches = new(plan, file, progress, new JournalSource(plan, file, skips));
     private readonly FileBounds _bounds = new(file, plan.Disk);
     private long _reached = file.Position.Offset;
     private Task _poll = Task.CompletedTask;
@@ -61,10 +62,20 @@ internal sealed class ViewFollower(
                 }
 
                 var page = await ReadAsync(stop).ConfigureAwait(false);
-                var items = Page.ReadItems(page.Items)
-                    .Select(item => new PendingEvent(item.Position, item.Bytes)).ToArray();
                 if (FaultOf(page) is { } fault) return fault;
+                if (page.SkipRevision != skips.Revision)
+                {
+                    var loading = skips.LoadAsync(page.SkipRevision, _reached, stop);
+                    if (await loading.ConfigureAwait(false) is { } conflict) return conflict;
 
+                    continue;
+                }
+
+                if (await skips.TryDecideAsync(_reached, stop).ConfigureAwait(false)) continue;
+
+                var items = Page.ReadItems(page.Items)
+                    .Select(item => new PendingEvent(item.Position, item.Bytes))
+                    .Where(item => !skips.Covers(item)).ToArray();
                 var erase = plan.CanErase
                     ? -1
                     : Array.FindIndex(items, item => RowWriter.MustErase(plan, file, item));

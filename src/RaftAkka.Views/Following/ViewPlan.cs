@@ -64,9 +64,11 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required TimeSpan BatchTimeMax { get; init; }
 
-    // A copy that skipped an event would differ from one whose attempt has succeeded.
-    public override string CureFor(PendingEvent stuck) =>
-        "A view skips no event: if that lasts, deploy a release whose handler or event mender gets past it.";
+    public override string CureFor(PendingEvent stuck) => EraseNotices.IsNotice(stuck.Record.Span)
+        ? "A view cannot skip an erase: if that lasts, deploy a release whose EraseAsync gets past it."
+        : "If the event is the cause, deploy a release that handles it, or run "
+            + $"'raftakka-journal views skip {Name} {stuck.Offset}'. Add --later-events to skip the rest of "
+            + "its id, too.";
 
     public override string Subject(int worker) => $"The view {Name}";
 

@@ -9,6 +9,8 @@ internal sealed class ViewProgress(ViewPlan plan)
     /// <summary>Long enough for an election.</summary>
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
+    private const int ShownSkipsMax = 10;
+
     private volatile Snapshot _now = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -42,7 +44,7 @@ internal sealed class ViewProgress(ViewPlan plan)
 
     public string Describe() =>
         Say($"The view '{plan.Name}' is {(IsBuilt ? "" : "being built, and ")}at offset {Offset} of ")
-        + Say($"{LastOffset}, with a lag of {Lag.TotalSeconds:0} s. {Failure}").TrimEnd();
+        + Say($"{LastOffset}, with a lag of {Lag.TotalSeconds:0} s. {DescribeSkips()}{Failure}").TrimEnd();
 
     public CopyReport Report() => new($"{Environment.MachineName}:{plan.Folder}", plan.Selection.Encode())
     {
@@ -102,6 +104,9 @@ internal sealed class ViewProgress(ViewPlan plan)
 
     public void OnPurged(long through) => Set(_now with { PurgedThrough = through });
 
+    /// <param name="offsets">Names each skip that this code uses.</param>
+    public void OnSkips(IReadOnlyList<string> offsets) => Set(_now with { Skips = offsets });
+
     /// <param name="sentence">Null if the view is no longer stuck.</param>
     /// <returns>Whether that is news.</returns>
     public bool SetFailure(string? sentence)
@@ -112,6 +117,14 @@ internal sealed class ViewProgress(ViewPlan plan)
     }
 
     private static string Say(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private string DescribeSkips() => _now.Skips switch
+    {
+        [] => "",
+        [var one] => $"It skips the event at offset {one}. ",
+        { Count: <= ShownSkipsMax } all => $"It skips the events at the offsets {string.Join(", ", all)}. ",
+        var all => $"It has {all.Count} skips, which 'raftakka-journal views skipped {plan.Name}' lists. ",
+    };
 
     private void Set(Snapshot next, bool isUrgent = false)
     {
@@ -140,5 +153,7 @@ internal sealed class ViewProgress(ViewPlan plan)
         public long PurgedThrough { get; init; }
 
         public string? Failure { get; init; }
+
+        public IReadOnlyList<string> Skips { get; init; } = [];
     }
 }

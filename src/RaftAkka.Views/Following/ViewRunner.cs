@@ -134,7 +134,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private ViewFollower Follow(ViewFolder folder, ViewFile file)
     {
         var cleaner = new FolderCleaner(plan, folder, file, progress) { Dropped = _dropped };
-        return new ViewFollower(plan, cleaner, file, gate, progress)
+        return new ViewFollower(plan, cleaner, file, gate, progress, new ViewSkips(plan, file, progress))
         {
             OnValidPage = () => _allowsDeletes.TrySetResult(),
             OnProgress = () => _errors = 0,

@@ -33,6 +33,7 @@ export class Overview {
     ['State', view => view.state, { level: levelOf }],
     ['Lag', view => view.state === 'silent' || view.lagSeconds === null ? null : duration(view.lagSeconds), { isNumber: true }],
     ['Offset', view => view.offset, { isNumber: true }],
+    ['Skipped events', view => view.skipped, { isNumber: true }],
     ['Reported', view => `${duration(view.ageSeconds)} ago`, { isNumber: true }],
   ]);
 

@@ -1,0 +1,49 @@
+using System.Data.Common;
+using System.Net.Sockets;
+using Microsoft.Data.Sqlite;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Handling;
+using RaftAkka.Views.Files;
+using SQLitePCL;
+
+namespace RaftAkka.Views.Following;
+
+/// <summary>Why an attempt has not got past an event, as far as a skip is concerned.</summary>
+internal enum FailureCause
+{
+    /// <summary>The view's disk has failed, or its handler could not be created. No skip helps.</summary>
+    Instance,
+
+    /// <summary>The failure may pass, so only an operator may skip the event.</summary>
+    Unknown,
+
+    /// <summary>The code cannot handle the event.</summary>
+    Event,
+}
+
+/// <summary>Tells the failures that an event causes from those that pass.</summary>
+internal static class FailureCauses
+{
+    /// <param name="failure">The attempt's failure.</param>
+    /// <param name="hasDiskFailed">Whether the disk has failed, even if the handler caught that.</param>
+    public static FailureCause Of(EventFailure failure, bool hasDiskFailed) =>
+        failure is not AttemptFailed || hasDiskFailed || SqliteText.IsOfThisMachine(failure.Error)
+            ? FailureCause.Instance
+        : MayPass(failure.Error) ? FailureCause.Unknown
+        : FailureCause.Event;
+
+    private static bool MayPass(Exception? error) => error switch
+    {
+        null => false,
+        AggregateException several => several.InnerExceptions.Any(MayPass),
+
+        // A serializer throws it for an event that is too short.
+        EndOfStreamException => false,
+        IOException or UnauthorizedAccessException or OutOfMemoryException or OperationCanceledException
+            or SocketException or HttpRequestException or RaftClientException
+            or DbException { IsTransient: true } => true,
+        SqliteException sqlite =>
+            sqlite.SqliteErrorCode is raw.SQLITE_BUSY or raw.SQLITE_LOCKED or raw.SQLITE_READONLY,
+        _ => MayPass(error.InnerException),
+    };
+}
