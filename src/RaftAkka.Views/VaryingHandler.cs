@@ -3,7 +3,7 @@ using Akka.Actor;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
 
-namespace RaftAkka.Views.Checking;
+namespace RaftAkka.Views;
 
 /// <summary>Finds what makes a view's handler write other rows on each instance, or in each build.</summary>
 internal static class VaryingHandler
