@@ -28,19 +28,14 @@ internal enum Origin
 /// </remarks>
 internal sealed class ApplicationBuild
 {
+    // The build puts it into the metadata of each of our own assemblies.
+    private const string OwnMark = "IsPartOfRaftAkka";
+
     // The keys that sign .NET, ASP.NET Core, EF Core and Microsoft.Extensions.
     private static readonly FrozenSet<string> KeysOfDotNet =
     [
         "7cec85d7bea7798e", "b77a5c561934e089", "b03f5f7f11d50a3a", "cc7b13ffcd2ddd51", "31bf3856ad364e35",
         "adb9793829ddae60",
-    ];
-
-    private static readonly FrozenSet<string?> OwnLibraries =
-    [
-        "RaftAkka", "RaftAkka.AspNetCore", "RaftAkka.Cluster", "RaftAkka.Coordination", "RaftAkka.Etcd",
-        "RaftAkka.Hosting", "RaftAkka.Journal", "RaftAkka.KeyValue", "RaftAkka.Persistence",
-        "RaftAkka.Persistence.Server", "RaftAkka.Protocol", "RaftAkka.Runtime", "RaftAkka.S3",
-        "RaftAkka.Storage", "RaftAkka.TestKit", "RaftAkka.Values", "RaftAkka.Views",
     ];
 
     private static readonly ConditionalWeakTable<Assembly, Facts> Known = [];
@@ -109,8 +104,7 @@ internal sealed class ApplicationBuild
     private static string KeyOf(AssemblyName name) =>
         Convert.ToHexStringLower(name.GetPublicKeyToken() ?? []);
 
-    private static bool IsOfPlatform(AssemblyName name) =>
-        OwnLibraries.Contains(name.Name) || KeysOfDotNet.Contains(KeyOf(name));
+    private static bool IsOfDotNet(AssemblyName name) => KeysOfDotNet.Contains(KeyOf(name));
 
     // An assembly that a process emits has another id each time.
     private static IEnumerable<Assembly> WithReferences(IEnumerable<Assembly> roots) => Types.Walk(
@@ -157,13 +151,14 @@ internal sealed class ApplicationBuild
 
         public string Key { get; } = KeyOf(assembly.GetName());
 
-        public bool IsPlatform { get; } = IsOfPlatform(assembly.GetName())
+        public bool IsPlatform { get; } = IsOfDotNet(assembly.GetName())
+            || assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Any(one => one.Key == OwnMark)
             || (assembly.GetName().Name!.StartsWith("Akka", StringComparison.Ordinal)
                 && assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == "Akka.NET Team");
 
         public Assembly[] References => field ??=
         [
-            .. assembly.GetReferencedAssemblies().Where(name => !IsOfPlatform(name))
+            .. assembly.GetReferencedAssemblies().Where(name => !IsOfDotNet(name))
                 .Select(name => TryLoad(_context, name)).OfType<Assembly>()
                 .Where(one => !FactsOf(one).IsPlatform),
         ];
