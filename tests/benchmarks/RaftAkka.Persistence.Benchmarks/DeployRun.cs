@@ -6,35 +6,94 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;
 
-/// <summary>
-/// The first minute after all instances have started, when no aggregate is in memory. The new builds leave
-/// <c>Apply</c> alone, so they should replay nothing.
-/// </summary>
-internal sealed class DeployRun(CounterService service)
+/// <summary>What a new build costs aggregates with long histories. A failed call ends the run.</summary>
+internal sealed class DeployRun(CounterService service, int ids, TimeSpan period)
 {
-    private const int ShortHistory = 500, LongHistory = 1_000;
-    private const int Steps = 6;
+    private const int FirstHistoryMax = 250_000;
 
-    private static readonly TimeSpan Step = TimeSpan.FromSeconds(10);
+    private static readonly Contender Current = new("aggregates");
 
     private readonly CounterCallers _callers = new(service.Addresses);
 
-    public static async Task RunAsync()
+    /// <summary>
+    /// The rate after all instances have restarted with a new build that leaves <c>Apply</c> alone, and with
+    /// the same build. The order cancels a drift of the machine's speed.
+    /// </summary>
+    public static async Task RunAsync(int ids, int events, TimeSpan period)
     {
         using var builds = new TempFolder();
-        var first = new Contender("aggregates");
-        await RivalRun.WithServiceAsync(first, async service =>
+        await RivalRun.WithServiceAsync(Current, async service =>
         {
-            var run = new DeployRun(service);
-            await run._callers.FillAsync();
-            await run.FillAsync(from: 1, to: ShortHistory);
-            var second = Rebuild(first, builds["second"]);
-            await run.MeasureAsync($"a new build, {ShortHistory:N0} events", second);
-            await run.FillAsync(from: ShortHistory, to: LongHistory);
-            await run.MeasureAsync($"the same build, {LongHistory:N0} events", second);
-            await run.MeasureAsync($"a new build, {LongHistory:N0} events", Rebuild(first, builds["third"]));
+            var run = new DeployRun(service, ids, period);
+            await HistoryFill.RunAsync(service, run._callers, ids, events);
+            var (second, third) = (Rebuild(Current, builds["second"]), Rebuild(Current, builds["third"]));
+            var same = await run.RestartAsync("the same build", Current);
+            var other = await run.RestartAsync("a new build", second);
+            other += await run.RestartAsync("a new build", third);
+            same += await run.RestartAsync("the same build", third);
+            Console.WriteLine($"A new build keeps {other / same:F2} of the same build's rate.");
         });
     }
+
+    /// <summary>
+    /// Replaces an earlier release's instances one by one. As a load balancer would, the load avoids the
+    /// instance that restarts.
+    /// </summary>
+    public static Task RunUpgradeAsync(string folder, int ids, int events, TimeSpan period) =>
+        RivalRun.WithServiceAsync(new Contender($"{Current.Name}={folder}"), async service =>
+        {
+            var run = new DeployRun(service, ids, period);
+            await HistoryFill.RunAsync(service, run._callers, ids, events);
+            var (load, start) = (run.Sized(CounterLoad.Mixed), DateTime.UtcNow);
+            await run.MeasureAsync("the earlier release", load);
+            foreach (var (number, address) in service.Addresses.Index())
+            {
+                var replacing = service.ReplaceAsync(number, Current);
+                await ReportAsync(
+                    $"instance {number} restarts",
+                    run._callers.SendAsync(
+                        load, [.. service.Addresses.Except([address])], _ => replacing.IsCompleted));
+                await replacing;
+                await run.MeasureAsync($"instance {number} is upgraded", load);
+            }
+
+            var clock = Stopwatch.StartNew();
+            await run._callers.ReadAllAsync(ids);
+            Console.WriteLine($"All instances have read all counters in {clock.Elapsed.TotalSeconds:N0} s.");
+            await run.ReportSnapshotsAsync(start);
+            Console.WriteLine("No call has failed.");
+        });
+
+    /// <summary>Doubles one counter's history, until the command that needs its replay times out.</summary>
+    public static Task RunReplaysAsync(int eventsMax) => RivalRun.WithServiceAsync(Current, async service =>
+    {
+        await using var journal = new ServiceJournal(service.Servers);
+        var (fill, stored) = (new HistoryFill(journal.Client, counters: 1), 1);
+        await AddAsync();
+        for (var events = Math.Min(FirstHistoryMax, eventsMax); events <= eventsMax; events *= 2)
+        {
+            // A load without a snapshot replays the same events as one with a snapshot of other code.
+            await fill.AddEventsAsync(events - stored);
+            await fill.RemoveSnapshotsAsync();
+            var clock = Stopwatch.StartNew();
+            var call = AddAsync();
+            await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var outcome = call.IsFaulted ? "fails" : $"answers {await call:N0}";
+            Console.Write($"{events:N0} events: the call {outcome} after {clock.Elapsed.TotalSeconds:F1} s");
+            await fill.AwaitFirstSnapshotAsync(events);
+            Console.WriteLine($", and the snapshot is saved after {clock.Elapsed.TotalSeconds:F1} s.");
+            if (call.IsFaulted) break;
+
+            stored = await call;
+        }
+
+        async Task<int> AddAsync()
+        {
+            using var connection = new CounterConnection();
+            await connection.OpenAsync(service.Addresses[0]);
+            return await connection.AddAsync(counter: 0, CounterCallers.NewKey());
+        }
+    });
 
     // A changed line of the source would give the program another module version id, too.
     private static Contender Rebuild(Contender original, string folder)
@@ -57,37 +116,39 @@ internal sealed class DeployRun(CounterService service)
         return rebuilt;
     }
 
-    private async Task FillAsync(int from, int to)
+    /// <returns>The calls a second.</returns>
+    private static async Task<double> ReportAsync(string title, Task<List<double>> load)
     {
-        await using var journal = new ServiceJournal(service.Servers);
-        await HistoryFill.AddEventsAsync(journal.Client, known: from, count: to - from);
-        _callers.OnAddedToEach(to - from);
-        await _callers.SendAsync(CounterLoad.Reads with { Ids = 1, Connections = 1 }, TimeSpan.Zero);
-        await HistoryFill.CopyFirstSnapshotAsync(journal.Client, to);
-
-        // The fill's compactions outlast it, and are no cost of a deploy.
-        await BusyCores.WaitForIdleAsync();
-        Console.Error.WriteLine("The journal is filled.");
+        var clock = Stopwatch.StartNew();
+        var latencies = await load;
+        var rate = latencies.Count / clock.Elapsed.TotalSeconds;
+        Console.WriteLine(
+            $"{title}: {rate:N0} calls a second for {clock.Elapsed.TotalSeconds:N0} s; median "
+            + $"{PairedFigures.Percentile(latencies, 50):N0} ms, p99 "
+            + $"{PairedFigures.Percentile(latencies, 99):N0} ms, longest {latencies.Max():N0} ms");
+        return rate;
     }
 
-    private async Task MeasureAsync(string title, Contender build)
+    private CounterLoad Sized(CounterLoad load) =>
+        load with { Ids = ids, Connections = Math.Min(ids, load.Connections) };
+
+    private Task<double> MeasureAsync(string title, CounterLoad load) =>
+        ReportAsync(title, _callers.SendAsync(load, period));
+
+    private async Task<double> RestartAsync(string title, Contender build)
     {
         await service.StopAsync();
         var start = DateTime.UtcNow;
         await service.StartAsync(build);
-        await using var journal = new ServiceJournal(service.Servers);
-        Console.WriteLine(title);
-        for (var step = 1; step <= Steps; step++)
-        {
-            var clock = Stopwatch.StartNew();
-            var latencies = await _callers.SendAsync(CounterLoad.Reads, Step);
-            Console.WriteLine(
-                $"  to {step * Step.TotalSeconds} s: {latencies.Count / clock.Elapsed.TotalSeconds:N0} reads "
-                + $"a second; median {PairedFigures.Percentile(latencies, 50):N0} ms, p99 "
-                + $"{PairedFigures.Percentile(latencies, 99):N0} ms, longest {latencies.Max():N0} ms");
-        }
+        var rate = await MeasureAsync(title, Sized(CounterLoad.Reads));
+        await ReportSnapshotsAsync(start);
+        return rate;
+    }
 
-        var share = await HistoryFill.ShareOfSnapshotsSinceAsync(journal.Client, start);
+    private async Task ReportSnapshotsAsync(DateTime since)
+    {
+        await using var journal = new ServiceJournal(service.Servers);
+        var share = await new HistoryFill(journal.Client, ids).ShareOfSnapshotsSinceAsync(since);
         Console.WriteLine($"  {share:P0} of the snapshots are replaced.");
     }
 }

@@ -19,7 +19,11 @@ const string Usage = """
       aggregate-keys [KEYS]     its aggregates' writes with so many stored keys (default: 10000000)
       aggregate-messages [ROUNDS]
                                 messages a second between its aggregates (default: 5)
-      aggregate-deploy          its first minute after a deploy, with 10,000 aggregates of 1,000 events
+      aggregate-deploy [IDS] [EVENTS] [SECONDS]
+                                its reads after a deploy, beside a restart (default: 10000 1000 20)
+      aggregate-upgrade DIR [IDS] [EVENTS] [SECONDS]
+                                its rolling upgrade from the build in DIR, under load (default: 10000 1000 10)
+      aggregate-replay [EVENTS] the first call of ever longer histories, up to EVENTS (default: 16000000)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
       catalog [TYPES] [ROUNDS]  a start with so many stored classes, and with one (default: 500, 5)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
@@ -55,8 +59,15 @@ switch (args)
     case ["aggregate-messages", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await MessageRun.RunAsync(rounds);
         return 0;
-    case ["aggregate-deploy"]:
-        await DeployRun.RunAsync();
+    case ["aggregate-deploy", ..] when args.Length <= 4 && Deploy(1, 20) is var (ids, events, period):
+        await DeployRun.RunAsync(ids, events, period);
+        return 0;
+    case ["aggregate-upgrade", var folder, ..]
+        when args.Length <= 5 && Deploy(2, 10) is var (ids, events, period):
+        await DeployRun.RunUpgradeAsync(folder, ids, events, period);
+        return 0;
+    case ["aggregate-replay", ..] when args.Length <= 2 && Number(1, 16_000_000) is >= 100 and var events:
+        await DeployRun.RunReplaysAsync(events);
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);
@@ -95,6 +106,13 @@ switch (args)
         Console.Error.WriteLine(Usage);
         return 2;
 }
+
+// A history of fewer than 100 events has no snapshot.
+(int, int, TimeSpan)? Deploy(int at, int seconds) =>
+    (Number(at, CounterCallers.Counters), Number(at + 1, 1_000), Number(at + 2, seconds))
+        is ( > 0 and <= CounterCallers.Counters and var ids, >= 100 and var events, > 0 and var period)
+        ? (ids, events, TimeSpan.FromSeconds(period))
+        : null;
 
 int Number(int at, int otherwise) =>
     at >= args.Length ? otherwise : int.TryParse(args[at], out var number) ? number : 0;

@@ -19,7 +19,7 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     private int _loads;
 
     /// <summary>Writes each counter once. Some writes are sent twice, and must count once.</summary>
-    public Task FillAsync() => ForEachAsync(Counters, async (connection, counter) =>
+    public Task FillAsync(int counters = Counters) => ForEachAsync(counters, async (connection, counter) =>
     {
         var key = NewKey();
         await connection.AddAsync(counter, key);
@@ -49,14 +49,22 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     }
 
     /// <returns>The latencies, in ms.</returns>
-    public async Task<List<double>> SendAsync(CounterLoad load, TimeSpan duration)
+    public Task<List<double>> SendAsync(CounterLoad load, TimeSpan duration)
     {
-        var (all, clock) = (new List<double>(), Stopwatch.StartNew());
-
         // A single connection goes to another instance each time, because only one of them has the leader.
         var first = _loads++ % instances.Length;
-        IPEndPoint[] rotated = [.. instances[first..], .. instances[..first]];
-        await ConnectAsync(rotated, load.Connections, async (connection, _) =>
+        return SendAsync(load, [.. instances[first..], .. instances[..first]], time => time >= duration);
+    }
+
+    /// <param name="load">The load.</param>
+    /// <param name="targets">The instances that get it.</param>
+    /// <param name="isOver">Gets the time since the start.</param>
+    /// <returns>The latencies, in ms.</returns>
+    public async Task<List<double>> SendAsync(
+        CounterLoad load, IPEndPoint[] targets, Func<TimeSpan, bool> isOver)
+    {
+        var (all, clock) = (new List<double>(), Stopwatch.StartNew());
+        await ConnectAsync(targets, load.Connections, async (connection, _) =>
         {
             var latencies = new List<double>();
             do
@@ -67,7 +75,7 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
                 else await ReadAsync(connection, counter);
                 latencies.Add((clock.Elapsed - began).TotalMilliseconds);
             }
-            while (clock.Elapsed < duration);
+            while (!isOver(clock.Elapsed));
 
             lock (all) all.AddRange(latencies);
         });
@@ -78,9 +86,9 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     public Task WriteAllAsync() => ForEachAsync(Counters, AddAsync);
 
     /// <summary>Reads each counter at each instance.</summary>
-    public async Task ReadAllAsync()
+    public async Task ReadAllAsync(int counters = Counters)
     {
-        foreach (var instance in instances) await ForEachAsync([instance], Counters, ReadAsync);
+        foreach (var instance in instances) await ForEachAsync([instance], counters, ReadAsync);
     }
 
     /// <summary>Call it after additions that have not come from these callers.</summary>

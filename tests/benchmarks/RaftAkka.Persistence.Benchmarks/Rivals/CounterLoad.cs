@@ -13,11 +13,13 @@ internal sealed record CounterLoad(string Name, double WriteShare, int Ids, int 
 
     public static CounterLoad Reads { get; } = new("reads", WriteShare: 0, Counters, ConnectionsMax);
 
+    public static CounterLoad Mixed { get; } = new("mixed", WriteShare: 0.1, Counters, ConnectionsMax);
+
     public static IReadOnlyList<CounterLoad> All { get; } =
     [
         Writes,
         Reads,
-        new("mixed", WriteShare: 0.1, Counters, ConnectionsMax),
+        Mixed,
         Writes with { Name = "one-id", Ids = 1 },
         Writes with { Name = "single-writes", Connections = 1 },
         Reads with { Name = "single-reads", Connections = 1 },

@@ -36,28 +36,16 @@ internal sealed class CounterService : IDisposable
     {
         if (contender.NeedsPostgres) await _postgres.StartAsync();
 
-        // ASP.NET Core watches all files below its content root, by default also the data and logs.
-        var root = Directory.CreateDirectory(_folder["content"]).FullName;
-        foreach (var (number, address) in Addresses.Index())
-        {
-            var storage =
-                contender.NeedsPostgres ? ["--Postgres", _postgres.ConnectionString] : RaftOf(number);
-            string[] command =
-            [
-                "dotnet", contender.Program, "--Contender", contender.Name,
-                "--urls", $"http://{address}", "--contentRoot", root, .. storage,
-            ];
+        for (var number = 0; number < Addresses.Length; number++) Start(number, contender);
+        foreach (var address in Addresses) await AwaitReadyAsync(address);
+    }
 
-            // As in the template's files for deployments.
-            var launch =
-                new Launch(command) { Log = LogOf(number), Variables = { ["MALLOC_ARENA_MAX"] = "2" } };
-            if (contender.HasSecret) launch.Variables["RaftCluster__Secret"] = _secret;
-            _instances.Start(number, launch);
-        }
-
-        foreach (var address in Addresses)
-            await Within.Eventually(
-                $"{address} is ready", () => IsReadyAsync(address), isReady => isReady, StartTimeout);
+    /// <summary>Stops one instance gracefully, and starts another build with its data.</summary>
+    public async Task ReplaceAsync(int number, Contender contender)
+    {
+        await _instances[number].StopAsync(StartTimeout);
+        Start(number, contender);
+        await AwaitReadyAsync(Addresses[number]);
     }
 
     /// <summary>Stops all instances gracefully. Another start finds their data.</summary>
@@ -90,6 +78,26 @@ internal sealed class CounterService : IDisposable
         _http.Dispose();
         _folder.Dispose();
     }
+
+    private void Start(int number, Contender contender)
+    {
+        // ASP.NET Core watches all files below its content root, by default also the data and logs.
+        var root = Directory.CreateDirectory(_folder["content"]).FullName;
+        var storage = contender.NeedsPostgres ? ["--Postgres", _postgres.ConnectionString] : RaftOf(number);
+        string[] command =
+        [
+            "dotnet", contender.Program, "--Contender", contender.Name,
+            "--urls", $"http://{Addresses[number]}", "--contentRoot", root, .. storage,
+        ];
+
+        // As in the template's files for deployments.
+        var launch = new Launch(command) { Log = LogOf(number), Variables = { ["MALLOC_ARENA_MAX"] = "2" } };
+        if (contender.HasSecret) launch.Variables["RaftCluster__Secret"] = _secret;
+        _instances.Start(number, launch);
+    }
+
+    private Task<bool> AwaitReadyAsync(IPEndPoint address) => Within.Eventually(
+        $"{address} is ready", () => IsReadyAsync(address), isReady => isReady, StartTimeout);
 
     private string LogOf(int number) => _folder[$"{number}.log"];
 
