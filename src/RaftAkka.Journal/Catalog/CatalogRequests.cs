@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.Catalog;
 /// <summary>Creates the empty catalog, and so raises the state to feature level 7.</summary>
 internal sealed record AdoptCatalog : JournalCommand;
 
-/// <summary>Puts entries into the catalog: all, or none. No command removes one.</summary>
+/// <summary>Puts entries into the catalog: all, or none.</summary>
 /// <param name="Entries">One or more <see cref="CatalogEntry"/>s.</param>
 internal sealed record ChangeCatalog(ReadOnlyMemory<byte> Entries) : JournalCommand
 {

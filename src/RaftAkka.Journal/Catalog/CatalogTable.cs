@@ -65,6 +65,15 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
         return Done.Instance;
     }
 
+    /// <summary>
+    /// Call it at the start of an import. A release that has run on the empty journal has not been compared
+    /// with the imported data, so it must not count as one that has run.
+    /// </summary>
+    public void Clear()
+    {
+        if (counters.HasCatalog) state.DeleteRange([.. HeadKey, 0], Keys.EndOf(HeadKey));
+    }
+
     /// <summary>Call it at the end of an import, whose events no instance has listed.</summary>
     public void OnImported()
     {

@@ -97,7 +97,15 @@ internal sealed class ReleaseCheck(
                 return null;
             }
 
-            if (await TryPutAsync(catalog, entries, stop).ConfigureAwait(false)) return catalog;
+            if (!await TryPutAsync(catalog, entries, stop).ConfigureAwait(false)) continue;
+
+            if (conflicts is not [])
+                log.Error(
+                    LogId.ReleaseNotCompared,
+                    "This release has begun to run before its comparison with the catalog, and keeps "
+                    + "running. But it hides stored data or changes its meaning, so roll it back. {0}",
+                    string.Join(' ', conflicts.Select(conflict => conflict.Text)));
+            return catalog;
         }
 
         Admit();

@@ -18,6 +18,7 @@ internal sealed class StoredClasses(JournalClient journal, Payloads payloads, Wr
     {
         var (conflicts, entries) = (new List<Conflict>(), new List<CatalogEntry>());
         var (shapes, builds) = (catalog.Shapes(), KnownBuilds.In(catalog));
+        var newBuild = _builds.EntryBeside(builds);
         foreach (var stored in catalog.StoredClasses())
         {
             if (TodayOf(stored) is not var (type, today)) continue;
@@ -26,8 +27,8 @@ internal sealed class StoredClasses(JournalClient journal, Payloads payloads, Wr
             if (ran.LastOrDefault()?.Name != own.Name) entries.Add(own);
 
             // A release may have run before anyone stored the class, so its build counts as its shape does.
-            if (ran is [] || ran.Exists(one => one.Name == own.Name) || builds.HasAll(today.Assemblies))
-                continue;
+            var hasRun = newBuild is null && builds.HasAll(today.Assemblies);
+            if (hasRun || ran is [] || ran.Exists(one => one.Name == own.Name)) continue;
 
             var earlier = ran.ConvertAll(one => one.As<ClassShape>());
             foreach (var risk in ShapeComparison.RisksOf(type, stored.Serializer, payloads, today, earlier))
@@ -40,7 +41,7 @@ internal sealed class StoredClasses(JournalClient journal, Payloads payloads, Wr
             }
         }
 
-        if (_builds.EntryBeside(builds) is { } build) entries.Add(build);
+        if (newBuild is not null) entries.Add(newBuild);
         return new Comparison(conflicts, entries);
     }
 

@@ -193,5 +193,5 @@ internal enum LogId
     ViewKeepsEvents = 1425, // The journal keeps deleted events for another release of a view.
 
     ReleaseRefused = 1500, // A release would hide stored data or change its meaning, so it does not run.
-    ReleaseNotCompared = 1501, // The comparison with the catalog has failed, and the release runs without it.
+    ReleaseNotCompared = 1501, // A release runs without the catalog's comparison, or has failed a late one.
 }

@@ -27,12 +27,13 @@ public sealed class CatalogStateTests : IDisposable
     }
 
     [Fact]
-    public async Task The_events_of_an_import_count_as_unlisted()
+    public async Task An_import_forgets_the_releases_of_the_empty_journal_and_its_events_are_unlisted()
     {
-        _journal.Apply(new AdoptCatalog());
+        await Client.TryChangeCatalogAsync(0, [Entry("aggregate/basket", 1)], default);
         _journal.Apply(new ImportEvents(After: 0, LastOffset: 7, default));
         _journal.Apply(new EndImport(LastOffset: 7));
 
+        Assert.Empty((await ReadAsync()).Under(""));
         Assert.Equal(7, (await ReadAsync()).UnlistedThrough);
     }
 
