@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Telemetry;
@@ -30,8 +29,8 @@ public sealed class StoredSamples
     }
 
     /// <summary>
-    /// What the last <see cref="Check"/> has found besides failures, such as the private fields of another
-    /// library. Each text begins with its sample's name. The check also logs them in its actor system.
+    /// What the last <see cref="Check"/> has found besides failures, such as a new file of static instances.
+    /// Each text begins with its sample's name. The check also logs them in its actor system.
     /// </summary>
     public IReadOnlyList<string> Warnings => [.. _warnings];
 
@@ -126,8 +125,6 @@ public sealed class StoredSamples
             }
 
             var typed = TypedValueSerializer.Of(system);
-            if (typed == system.Serialization.FindSerializerFor(value)) NoteLibraryFields(name, value, typed);
-
             var isTyped = file.Serializer == TypedValueSerializer.Id && typed is not null;
             var statics = new SampleStatics(path, isTyped ? PartsOf(read!, typed!) : []);
             if (!isNew) return ProblemOf(name, statics);
@@ -162,20 +159,6 @@ public sealed class StoredSamples
         return null;
     }
 
-    private void NoteLibraryFields(string name, object value, TypedValueSerializer typed)
-    {
-        try
-        {
-            _warnings.AddRange(TypedValuesIn(value, typed)
-                .SelectMany(one => typed.LibraryFields.Find(one, typed.ShapeOf(one), typed.ToBinary(one)))
-                .Distinct().Select(text => $"{name}: {text}"));
-        }
-        catch (SerializationException)
-        {
-            // An old sample only has to be readable. A value that is refused stores no fields.
-        }
-    }
-
     private static IEnumerable<ValuePart> PartsOf(object value, TypedValueSerializer typed) =>
         TypedValuesIn(value, typed).SelectMany(one => OwnPartsOf(one, typed));
 
@@ -187,7 +170,7 @@ public sealed class StoredSamples
 
     private static IEnumerable<ValuePart> OwnPartsOf(object value, TypedValueSerializer typed) =>
         typed.Names.Of(value.GetType()) is not null && ValuePart.Of(value, typed.ShapeOf(value)) is { } whole
-            ? whole.Walk(enters: _ => true)
+            ? whole.Walk()
             : [];
 
     private bool IsDropped(string name, ExtendedActorSystem system)

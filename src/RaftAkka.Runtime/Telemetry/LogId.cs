@@ -2,7 +2,7 @@ namespace RaftAkka.Telemetry;
 
 /// <summary>
 /// The event ids of log lines. Operators' alerts depend on the numbers and names, so they never change.
-/// Do not reuse the retired ids 730, 819, 830 to 836, 890, 1200 to 1206, 1302 and 1305.
+/// Do not reuse the retired ids 706, 730, 819, 830 to 836, 890, 1200 to 1206, 1302 and 1305.
 /// LogIdTests generates docs/reference/log-events.md from the members and their comments.
 /// </summary>
 internal enum LogId
@@ -103,7 +103,6 @@ internal enum LogId
     TypeChanged = 703, // A server or client has read a typed value that a change of its type may have changed.
     KindsDiffer = 704, // A state machine is of another kind than that of a peer, the cluster or the snapshot.
     SubtypesShareName = 705, // Two subtypes among the typed values have one stored name.
-    LibraryFieldsWritten = 706, // A typed value was written with the private fields of another library.
     StoreFilling = 710, // The store has reached 80% of its limit, or of this server's memory for it.
     StateDiverged = 720, // A server's state differs from the states of the others.
     StateRepaired = 721, // An outvoted server restores the leader's snapshot.

@@ -19,8 +19,8 @@ internal sealed record ValuePart(object Value, Shape Shape)
         : null;
 
     /// <summary>This part and those within it, each once. What a converter writes has no parts.</summary>
-    public IEnumerable<ValuePart> Walk(Func<ValuePart, bool> enters) => Types.Walk(
-        [this], part => !part.Shape.HasListedWriter && enters(part) ? part.Children() : [], ByReference);
+    public IEnumerable<ValuePart> Walk() =>
+        Types.Walk([this], part => part.Shape.HasListedWriter ? [] : part.Children(), ByReference);
 
     private IEnumerable<ValuePart> Children()
     {

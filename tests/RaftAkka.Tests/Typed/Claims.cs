@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using Akka.Actor;
-using Microsoft.FSharp.Collections;
 using NodaTime;
 using NodaTime.Serialization.SystemTextJson;
 using RaftAkka.Typed;
@@ -33,8 +31,6 @@ internal static class Claims
 
     public sealed record Diary(
         Dictionary<LocalDate, Interval> Open, LocalDate?[] Days, ZonedDateTime Due, Period Term, object Last);
-
-    public sealed record Mixed(Money Fee, KeyValuePair<string, int> Pair, FSharpList<int> List, Identify Ask);
 
     public sealed record Box<T>(T Value);
 }

@@ -2,7 +2,6 @@ using System.Runtime.Serialization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Microsoft.FSharp.Collections;
 using NodaTime;
 using NodaTime.Serialization.SystemTextJson;
 using RaftAkka.Typed;
@@ -127,33 +126,6 @@ public sealed class ListedConverterTests
             () => release.Write(Filed with { At = Filed.At + Duration.FromSeconds(1) }));
 
         Assert.Contains("Filed.At", refusal.Message);
-    }
-
-    [Fact]
-    public void The_first_write_of_the_private_fields_of_each_type_warns()
-    {
-        using var release = new TypedRelease(typeof(Claims));
-
-        release.Write(Filed with { At = null });
-        release.Write(Filed with { At = null });
-        Assert.Matches(
-            "LocalDate: yearMonthDayCalendar.*NodaTime.*TypedValueOptions.Converters",
-            Assert.Single(release.Warnings));
-
-        release.Write(new Claims.Box<object>(Filed));
-        Assert.Contains("of Instant: duration", Assert.Single(release.Warnings.Skip(1)));
-    }
-
-    [Fact]
-    public void Public_members_and_the_types_of_dotnet_and_fsharp_do_not_warn()
-    {
-        using var release = new TypedRelease(typeof(Claims));
-
-        var stored = release.Write(new Claims.Mixed(
-            Claims.Money.LateFee, new("a", 1), ListModule.OfArray([1]), new Akka.Actor.Identify("a")));
-
-        Assert.StartsWith("#2", stored.Text);
-        Assert.Empty(release.Warnings);
     }
 
     [Fact]

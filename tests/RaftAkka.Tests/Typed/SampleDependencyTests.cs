@@ -3,7 +3,7 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.Tests.Typed;
 
-/// <summary>Samples whose meaning depends on a static instance, or on a library.</summary>
+/// <summary>Samples whose meaning depends on a static instance.</summary>
 public sealed class SampleDependencyTests : IDisposable
 {
     private static readonly Claims.Charged Charged = new(Claims.Money.LateFee);
@@ -43,19 +43,6 @@ public sealed class SampleDependencyTests : IDisposable
         Assert.Contains("sample.statics now. Commit it.", Assert.Single(_first.Warnings));
 
         Assert.Contains("Money.LateFee", FailureOf(ChargedLater, _later));
-    }
-
-    [Fact]
-    public void The_private_fields_of_a_library_are_named_and_fail_no_sample()
-    {
-        var filed = new Claims.Box<object>(new Claims.Filed(new(2026, 3, 1)));
-
-        Assert.Contains("LocalDate: yearMonthDayCalendar", FailureOf(filed, _first));
-        Assert.Matches("^sample: .*LocalDate: yearMonthDayCalendar", Assert.Single(Check(filed, _first)));
-
-        using var cured = new TypedRelease(
-            typeof(Claims), [NodaTime.Serialization.SystemTextJson.NodaConverters.LocalDateConverter]);
-        Assert.Empty(Check(filed, cured));
     }
 
     private IReadOnlyList<string> Check(object value, TypedRelease release)

@@ -25,7 +25,6 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
         : base(system)
     {
         Names = names;
-        LibraryFields = new LibraryFields(names.Options.Assemblies);
         var json = new JsonSerializerOptions
         {
             IncludeFields = true,
@@ -45,8 +44,6 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
     public override int Identifier => Id;
 
     public ValueNames Names { get; }
-
-    public LibraryFields LibraryFields { get; }
 
     // The system has no log yet when Akka creates its serializers.
     private TypeWarnings Warnings => field ??= new TypeWarnings().LogTo(system.Log, system.Name);
@@ -73,10 +70,7 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
         try
         {
             using var sequences = new LazySequences();
-            var bytes = _codec.EncodeMessage(obj, type).ToArray();
-            foreach (var text in LibraryFields.FindNew(obj, _codec.ShapeOf(type), bytes))
-                system.Log.Warning(LogId.LibraryFieldsWritten, "raft {0}: {1}", system.Name, text);
-            return bytes;
+            return _codec.EncodeMessage(obj, type).ToArray();
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
