@@ -43,6 +43,8 @@ public sealed class RaftCluster : IExtension
         var files = new ConfigFiles();
         var plan =
             new ClusterPlan(system.Settings.Config, system.Name, found.HasValue ? found.Value : null, files);
+        var runtime = NodeRuntime.Of(system);
+        runtime.IsClientOnly = plan.IsClientOnly;
         SettingWarnings.Log(system, plan.CheckDirectory());
         var store = plan.PlanStore();
         var defaults = plan.IsEmbedded ? LoneNode.Prepare(system) : Config.Empty;
@@ -50,9 +52,9 @@ public sealed class RaftCluster : IExtension
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
+            : plan.IsClientOnly ? "This process only calls the cluster, and runs none of its work."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
 
-        var runtime = NodeRuntime.Of(system);
         runtime.OnStop(StopSteps.StopClusterGroups, StopGroupsAsync);
         var journalPlan = plan.PlanJournal(defaults);
         if (!Inspection.IsRunning)

@@ -32,6 +32,7 @@ public sealed class RaftClusterOptions
         .Switch(key: null, o => o.UseRaftTransport, (o, x) => o.UseRaftTransport = x)
         .Switch(SettingKeys.ReadBack, o => o.ReadBack, (o, x) => o.ReadBack = x)
         .Switch(ClusterPlan.RequireTls, o => o.RequireTls, (o, x) => o.RequireTls = x)
+        .Switch(ClusterPlan.ClientOnly, o => o.ClientOnly, (o, x) => o.ClientOnly = x)
         .Text(key: null, o => o.Secret, (o, x) => o.Secret = x)
         .Text(key: null, o => o.SecretFile, (o, x) => o.SecretFile = x)
         .Value(o => EvenIfEmpty(SettingKeys.Secret, nameof(Secret), o.Secret))
@@ -108,6 +109,12 @@ public sealed class RaftClusterOptions
     /// everyone who can connect may read and change all data. Default true.
     /// </summary>
     public bool? RequireTls { get; set; }
+
+    /// <summary>
+    /// Whether this process only calls a running cluster, as a script does. It joins no Akka cluster, ignores
+    /// <see cref="DataDirectory"/>, and runs no server, handler, reminder, projection or view. Default false.
+    /// </summary>
+    public bool? ClientOnly { get; set; }
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }

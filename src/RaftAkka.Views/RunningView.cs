@@ -26,6 +26,7 @@ internal sealed class RunningView(ViewPlan plan)
 
     private readonly ViewProgress _progress = new(plan);
     private readonly OtherCopies _others = new(plan.Name, plan.Limits.MaxLag, plan.Clock);
+    private string? _absence;
 
     public ViewPlan Plan => plan;
 
@@ -37,7 +38,9 @@ internal sealed class RunningView(ViewPlan plan)
 
     public void Start(ActorSystem system)
     {
-        if (Inspection.IsRunning) return;
+        if (NodeRuntime.Of(system).IsClientOnly)
+            _absence = $"The view '{plan.Name}' does not run in a process with ClientOnly.";
+        if (Inspection.IsRunning || _absence is not null) return;
 
         GC.KeepAlive(Meter);
 
@@ -61,6 +64,9 @@ internal sealed class RunningView(ViewPlan plan)
     /// <exception cref="ViewUnavailableException">The query gets no file.</exception>
     public async ValueTask<SharedFile> WaitAsync(bool allowsStale, TimeSpan timeout, WaitMode mode)
     {
+        if (_absence is not null)
+            throw new ViewUnavailableException($"{_absence} Query it at an instance, or read the events.");
+
         try
         {
             var round = UnlessRefused(Gate.WaitAsync(allowsStale));
@@ -91,6 +97,8 @@ internal sealed class RunningView(ViewPlan plan)
     // A later build, as after an erase, happens on all copies at once, and must not take them out of service.
     public HealthCheckResult CheckHealth()
     {
+        if (_absence is not null) return HealthCheckResult.Healthy(_absence);
+
         var status = Status;
         var isWell = status is { IsBuilt: true, Failure: null } && status.Lag <= plan.Limits.MaxLag;
         var health = isWell ? HealthStatus.Healthy

@@ -64,6 +64,14 @@ public interface IAggregateClient<TAggregate>
         throw MissingMember.Of(this);
 
     /// <summary>
+    /// Lists the ids of this class that had events before the enumeration began, each once, in the order of
+    /// their first write. It reads the ids of all classes to find them.
+    /// </summary>
+    /// <exception cref="AggregateCallException">The enumeration throws it if the read fails.</exception>
+    IAsyncEnumerable<string> ListIdsAsync(CancellationToken cancellationToken = default) =>
+        throw MissingMember.Of(this);
+
+    /// <summary>
     /// Removes an aggregate's events, snapshots, keys, answers and reminders. It then has its initial state.
     /// </summary>
     /// <remarks>
@@ -75,7 +83,7 @@ public interface IAggregateClient<TAggregate>
     Task EraseAsync(string id, CancellationToken cancellationToken = default);
 }
 
-// The members that 0.8.0 has added have bodies, so that the implementations of earlier programs load. This is
+// The members since 0.8.0 have bodies, so that the implementations of earlier programs still load. This is
 // no private member of the interface, which a mocking library could try to implement.
 file static class MissingMember
 {

@@ -52,8 +52,13 @@ public sealed class RaftFormation : IExtension
             JoinCheck = new JoinCheck(Node, _log),
             Links = evictAfter is { } delay ? new LinkMonitor(Node, roster, delay, time, _log) : null,
         };
-        NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle, () => _membership.HasEnded);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
+
+        // Akka places no shard, coordinator or singleton on a node that is no member, and waits for none.
+        Search = new MemberSearch(roster, leases.Store.Keeper);
+        if (NodeRuntime.Of(system).IsClientOnly) return;
+
+        NodeRuntime.Of(system).Gate.CloseWhile(() => _membership.Obstacle, () => _membership.HasEnded);
         Departure.AddToShutdown(_cluster, () => IsMember);
         DroppedRequests.ReturnToRegions(system);
         OwnInterests.Of(system);
@@ -77,6 +82,9 @@ public sealed class RaftFormation : IExtension
     internal AkkaNode Node { get; }
 
     internal Departure Departure { get; }
+
+    /// <summary>Only for a process that is only a client. A member's roster is in use.</summary>
+    internal MemberSearch Search { get; }
 
     /// <summary>
     /// The settings of the lease, the resolver, singletons and shards. Make them the fallback of your own

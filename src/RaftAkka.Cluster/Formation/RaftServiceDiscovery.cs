@@ -4,6 +4,7 @@ using Akka.Discovery;
 using Akka.Event;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
@@ -33,7 +34,7 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
         var (service, remoting) = (own.Text("service-name") ?? system.Name, system.Provider.DefaultAddress);
         var (host, port) = (own.Text("public-hostname") ?? remoting.Host, own.Count("public-port", 0));
         if (port == 0) port = remoting.Port ?? 0;
-        var announces = !own.Boolean("read-only", false);
+        var announces = !own.Boolean("read-only", false) && !NodeRuntime.Of(system).IsClientOnly;
         if (announces && (host is null or "0.0.0.0" or "[::]" || port is < 1 or > IPEndPoint.MaxPort))
             mistakes.Add(
                 $"Nobody can reach \"{host}:{port}\". Set public-hostname and public-port, or read-only.");

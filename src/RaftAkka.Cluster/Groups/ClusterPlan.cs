@@ -14,6 +14,7 @@ internal sealed class ClusterPlan
     public const string Owner = $"The section {Section} (here called raft)";
     public const string StopDelay = "stop-delay";
     public const string RequireTls = "require-tls";
+    public const string ClientOnly = "client-only";
     public const string JournalFolder = JournalDirectory.JournalFolder;
     public const string StoreGroup = JournalDirectory.StoreFolder;
 
@@ -45,6 +46,9 @@ internal sealed class ClusterPlan
 
     /// <inheritdoc cref="ClusterSection.RequiresTls"/>
     public bool RequiresTls => _section.RequiresTls;
+
+    /// <inheritdoc cref="ClusterSection.IsClientOnly"/>
+    public bool IsClientOnly => _section.IsClientOnly;
 
     /// <inheritdoc cref="NodeLocation.Address"/>
     public string? Address => _location.Address;

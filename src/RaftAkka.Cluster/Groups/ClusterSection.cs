@@ -41,13 +41,15 @@ internal sealed class ClusterSection
 
         // The empty defaults must not hide the values of the file.
         var chosen = SettingValues.InSection(section)
-            .Without(key => key is ClusterPlan.StopDelay or ClusterPlan.RequireTls || !own.Has(key));
+            .Without(key => key is ClusterPlan.StopDelay or ClusterPlan.RequireTls or ClusterPlan.ClientOnly
+                || !own.Has(key));
         Values = new(new SettingLayers(Secret, chosen).Config);
         RequiresTls = own.Boolean(ClusterPlan.RequireTls, true);
         var inFile = new SettingReader(file.Section, SettingKeys.Root, mistakes);
         Servers = ServerList.Split(Source("servers").Texts("servers"));
         (ClusterId, Address, Listen) = (Text("cluster-id"), Text("address"), Text("listen"));
-        DataDirectory = GroupPlan.DirectoryOf(own, inFile, file.Home);
+        IsClientOnly = own.Boolean(ClusterPlan.ClientOnly, false);
+        DataDirectory = IsClientOnly ? null : GroupPlan.DirectoryOf(own, inFile, file.Home);
         Id = Source("id").Name("id", default, text => new ServerId(text));
         var journal = application.GetConfig(RaftPersistence.JournalPluginId)?.Root;
         MayBegin = own.Boolean("auto-initialize", true)
@@ -59,7 +61,11 @@ internal sealed class ClusterSection
         mistakes.AddRange(((string[])["members", "group", "join", "client.seeds"])
             .Where(key => Source(key).Has(key))
             .Select(key => $"raft.{key} has no use here. Set only servers."));
-        if (Servers.Count == 0 && (DataDirectory is null || Address is not null))
+        if (Servers.Count == 0 && IsClientOnly)
+            mistakes.Add(
+                "raft.servers is missing, and client-only needs it. An application without servers opens no "
+                + "port, so give both the same list, such as 127.0.0.1:4051.");
+        else if (Servers.Count == 0 && (DataDirectory is null || Address is not null))
             mistakes.Add(
                 "raft.servers is missing. Set it, or set only data-directory for one embedded server.");
         SettingRules.Require(ClusterPlan.Owner, mistakes);
@@ -77,6 +83,9 @@ internal sealed class ClusterSection
 
     /// <summary>Whether each port that is not on loopback must have TLS.</summary>
     public bool RequiresTls { get; }
+
+    /// <summary>Whether this process only calls its cluster, even on a machine with a server.</summary>
+    public bool IsClientOnly { get; }
 
     public IReadOnlyList<string> Servers { get; }
 

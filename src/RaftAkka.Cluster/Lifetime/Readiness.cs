@@ -20,8 +20,12 @@ internal sealed class Readiness : IExtension
     private Readiness(ActorSystem system)
     {
         (_system, _health) = (system, NodeRuntime.Of(system).Health);
-        _health.Add(MembershipProblems);
-        _health.Add(WaitingParts.Of(system).FindAllAsync);
+        if (!NodeRuntime.Of(system).IsClientOnly)
+        {
+            _health.Add(MembershipProblems);
+            _health.Add(WaitingParts.Of(system).FindAllAsync);
+        }
+
         _health.Add(() => ShardCounts.Of(system).Problems);
 
         // Akka.Remote can have certificates of its own.

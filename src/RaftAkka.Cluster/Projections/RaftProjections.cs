@@ -158,6 +158,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             mistakes.Add(
                 $"Its journal '{plugin}' is not configured. Call WithRaftPersistence, or set that section.");
         if (mistakes.Count > 0) throw new RaftConfigurationException($"The projection '{name}'", mistakes);
+        if (NodeRuntime.Of(_system).IsClientOnly) return;
 
         var reminders =
             new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);

@@ -128,7 +128,8 @@ internal sealed class LocalRecipients(
 
         old?.Stop.Cancel();
         _ = actor.WatchAsync(added.Stop.Token).ContinueWith(_ => added.Stop.Cancel(), TaskScheduler.Default);
-        if (!Inspection.IsRunning) _ = added.Delivery.RunAsync(added.Stop.Token);
+        if (!Inspection.IsRunning && !NodeRuntime.Of(system).IsClientOnly)
+            _ = added.Delivery.RunAsync(added.Stop.Token);
     }
 
     private Running[] Deliveries()

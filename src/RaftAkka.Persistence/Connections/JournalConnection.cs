@@ -248,7 +248,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         };
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
-        if (isTool) Release.Gate.Admit();
+
+        // A mere client runs no handlers, so its classes are no release.
+        if (isTool || NodeRuntime.Of(application).IsClientOnly) Release.Gate.Admit();
         else Release.Start(new JournalClient(host.Client, failure), plan);
         return new Started(host, client, plan.ReadsBack)
         {

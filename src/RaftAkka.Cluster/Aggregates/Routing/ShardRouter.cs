@@ -39,7 +39,9 @@ internal sealed class ShardRouter : ICallRouter
     public MissingHomes MissingHomes { get; }
 
     // Akka's own extractor throws for an id whose hash is the lowest number.
-    public int ShardOf(string id) => (int)((uint)MurmurHash.StringHash(id) % (uint)_shards.Length);
+    public static int ShardOf(string id, int shards) => (int)((uint)MurmurHash.StringHash(id) % (uint)shards);
+
+    public int ShardOf(string id) => ShardOf(id, _shards.Length);
 
     public void Send(OpenCall call)
     {

@@ -16,7 +16,7 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
     : IAggregateClient<TAggregate>
     where TAggregate : Aggregate
 {
-    private volatile AggregateRegion? _region;
+    private volatile IAggregateAccess? _region;
 
     public Task<TAnswer> ExecuteAsync<TAnswer>(
         string id, ICommand<TAnswer> command, string? idempotencyKey = null,
@@ -49,6 +49,15 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
     public IAsyncEnumerable<AggregateEvent> FollowEventsAsync(
         string id, long afterVersion = 0, CancellationToken cancellationToken = default) =>
         ReadAsync(id, afterVersion, follows: true, cancellationToken);
+
+    public async IAsyncEnumerable<string> ListIdsAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var region = await FindRegionAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var id in new IdReader(region.Services).ReadAsync(cancellationToken)
+            .ConfigureAwait(false))
+            yield return id;
+    }
 
     public async Task EraseAsync(string id, CancellationToken cancellationToken = default)
     {
@@ -105,13 +114,13 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
             yield return one;
     }
 
-    private async Task<AggregateRegion> FindRegionAsync(CancellationToken token)
+    private async Task<IAggregateAccess> FindRegionAsync(CancellationToken token)
     {
         try
         {
             _ = host.EarlyCalls.WatchAsync(host.Regions, typeof(TAggregate).Display());
-            var regions = await host.Regions.WaitAsync(timeout, token).ConfigureAwait(false);
-            return _region = regions[typeof(TAggregate)];
+            await host.Regions.WaitAsync(timeout, token).ConfigureAwait(false);
+            return _region = host.AccessTo(typeof(TAggregate));
         }
         catch (TimeoutException)
         {

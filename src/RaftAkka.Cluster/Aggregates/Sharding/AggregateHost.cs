@@ -14,6 +14,7 @@ using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Telemetry;
@@ -32,17 +33,43 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private CopyTable? _copies;
+    private Dictionary<Type, RemoteRegion>? _remote;
 
-    /// <summary>The region of each class, once the actor system has started.</summary>
+    /// <summary>The region of each class, once the actor system has started; none in a client.</summary>
     public Task<Dictionary<Type, AggregateRegion>> Regions => _regions.Task;
 
     public EarlyCallWarning EarlyCalls { get; } = new(services.GetService<ILoggerFactory>());
+
+    /// <summary>Call it once <see cref="Regions"/> has completed.</summary>
+    public IAggregateAccess AccessTo(Type aggregate) =>
+        _remote is null ? Regions.Result[aggregate] : _remote[aggregate];
 
     public void Start(ExtendedActorSystem system)
     {
         if (Regions.IsCompleted) return;
 
         system.Settings.InjectTopLevelFallback(Defaults);
+        if (NodeRuntime.Of(system).IsClientOnly) StartClient(system);
+        else StartInstance(system);
+    }
+
+    private void StartClient(ExtendedActorSystem system)
+    {
+        var heap = new HeapWatch(() => { });
+        var instance = ServicesOf(system, heap);
+        var calls = new CallTable(instance.Scheduler);
+        var replies = system.SystemActorOf(
+            Props.Create<InstanceActor>(calls, new Dictionary<string, int>()).WithDeploy(Deploy.Local),
+            InstanceActor.Name);
+        foreach (var type in instance.Types.Values) instance.Values.RequireTypesOf(type);
+        _remote = instance.Types.Values.ToDictionary(
+            type => type.Class, type => new RemoteRegion(system, new(type, instance), calls, replies));
+        _regions.SetResult([]);
+        _ = TickAsync([], calls, heap, instance.Loads);
+    }
+
+    private void StartInstance(ExtendedActorSystem system)
+    {
         var (stages, closed) = (new StartStages(system), new ClosedConnections(system));
         var akkaRegions = StartRegions(system, stages, closed);
         var heap = new HeapWatch(() => FloodControl.Scheduler.Post(DropIdleAggregates));

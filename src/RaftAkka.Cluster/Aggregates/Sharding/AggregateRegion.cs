@@ -10,7 +10,7 @@ using RaftAkka.Persistence.Connections;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>One class of aggregates at this instance: its shards, its router and its caller.</summary>
-internal sealed class AggregateRegion : IShardRoute
+internal sealed class AggregateRegion : IAggregateAccess, IShardRoute
 {
     private readonly ShardNetwork _network;
     private readonly LocalShards _shards;

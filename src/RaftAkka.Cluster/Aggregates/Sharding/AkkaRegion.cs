@@ -38,7 +38,7 @@ internal sealed class AkkaRegion
             config, system.Settings.Config.GetConfig(config.GetString("coordinator-singleton")));
         var (sharding, type) = (ClusterSharding.Get(system), ClusterPart.AggregatePrefix + name);
         Role = settings.Role ?? "";
-        Path = $"{config.GetString("guardian-name")}/{type}";
+        Path = PathOf(system, name);
         IsProxy = Role is not "" && !Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(Role);
         Collision = ClusterPart.FindCollision("aggregate", name, earlier);
         Actor = Collision is not null ? system.DeadLetters : sharding.Start(
@@ -62,6 +62,10 @@ internal sealed class AkkaRegion
     public string Path { get; }
 
     public bool IsProxy { get; }
+
+    public static string PathOf(ActorSystem system, string name) =>
+        $"{system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding")}/"
+        + $"{ClusterPart.AggregatePrefix}{name}";
 
     public bool HasRole(Member member) => Role is "" || member.HasRole(Role);
 

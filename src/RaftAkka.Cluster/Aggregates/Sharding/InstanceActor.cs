@@ -13,6 +13,20 @@ internal sealed class InstanceActor(CallTable calls, Dictionary<string, int> sha
 {
     public const string Name = "raft-aggregates";
 
+    /// <returns>0 if the instance lacks the aggregate, or does not answer in time.</returns>
+    public static async Task<int> AskShardsAsync(IActorRef instance, string aggregate, TimeSpan timeout)
+    {
+        try
+        {
+            var shards = await instance.Ask<string>(aggregate, timeout).ConfigureAwait(false);
+            return int.Parse(shards, CultureInfo.InvariantCulture);
+        }
+        catch (AskTimeoutException)
+        {
+            return 0;
+        }
+    }
+
     protected override void OnReceive(object message)
     {
         if (message is AggregateReply reply)

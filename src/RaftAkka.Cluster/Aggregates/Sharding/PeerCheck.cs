@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using RaftAkka.Cluster.Aggregates.Deciding;
@@ -89,15 +88,8 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
         var identity = await actors.IdentifyAsync(InstanceActor.Name).ConfigureAwait(false);
         if (identity?.Subject is not { } it) return peer;
 
-        try
-        {
-            var shards = await it.Ask<string>(Type.Name, Timeout).ConfigureAwait(false);
-            return peer with { Shards = int.Parse(shards, CultureInfo.InvariantCulture) };
-        }
-        catch (AskTimeoutException)
-        {
-            return peer;
-        }
+        var shards = await InstanceActor.AskShardsAsync(it, Type.Name, Timeout).ConfigureAwait(false);
+        return peer with { Shards = shards };
     }
 
     // Akka keeps replicators, proxies and coordinators beside the regions. Only a region has a coordinator.

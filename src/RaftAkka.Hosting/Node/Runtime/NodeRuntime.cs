@@ -36,6 +36,12 @@ internal sealed class NodeRuntime : IExtension
 
     public MembershipGate Gate { get; } = new();
 
+    /// <summary>
+    /// Whether this process only calls its cluster, and runs none of its work. <c>RaftCluster</c> sets it
+    /// before it starts anything.
+    /// </summary>
+    public bool IsClientOnly { get; set; }
+
     /// <summary>Whether a signal, the host or Akka has begun the stop.</summary>
     public bool IsStopping => _isHostStopping || CoordinatedShutdown.Get(_system).ShutdownReason is not null;
 

@@ -31,11 +31,20 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
         Action<RaftClusterOptions> locate, Action<IServiceCollection> add,
         Action<AkkaConfigurationBuilder>? configure = null)
     {
+        var host = Build(locate, add, configure);
+        await host.StartAsync();
+        return new AggregateApplication(host);
+    }
+
+    public static IHost Build(
+        Action<RaftClusterOptions> locate, Action<IServiceCollection> add,
+        Action<AkkaConfigurationBuilder>? configure = null)
+    {
         var typed = new TypedValueOptions(typeof(Course).Assembly)
         {
             Includes = type => type.Namespace == typeof(Course).Namespace || type.Namespace == "Wallets",
         };
-        var host = new HostBuilder().ConfigureServices(services =>
+        return new HostBuilder().ConfigureServices(services =>
         {
             add(services);
             services.AddPatientAkka("studio", akka =>
@@ -46,8 +55,6 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
                 configure?.Invoke(akka);
             });
         }).Build();
-        await host.StartAsync();
-        return new AggregateApplication(host);
 
         static void Tag(AkkaPersistenceJournalBuilder journal) =>
             journal.AddWriteEventAdapter<SeatTagger>("seats", [typeof(SeatBooked)]);
@@ -65,6 +72,8 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
     public async Task<HealthReportEntry> HealthAsync() =>
         (await Services.GetRequiredService<HealthCheckService>()
             .CheckHealthAsync(check => check.Name == "raft-aggregates")).Entries.Single().Value;
+
+    public Task StopAsync() => host.StopAsync();
 
     public async ValueTask DisposeAsync()
     {
