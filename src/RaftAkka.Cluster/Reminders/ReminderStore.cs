@@ -139,7 +139,8 @@ internal sealed class ReminderStore(
                 if (type != message.GetType())
                     throw new SerializationException($"It is read back as {type?.ToString() ?? "null"}.");
 
-                payloads.Written?.OnWriting(StoredAs.Message, type, bytes.Raw(payload).Written);
+                bytes.Raw(payload);
+                payloads.Written?.OnWriting(StoredAs.Message, type, bytes.Written);
                 return bytes.ToArray();
             }
         }
