@@ -71,9 +71,9 @@ public sealed class JournalMachineTests : IDisposable
     public void A_command_of_another_machine_or_a_later_format_is_named() => Assert.Equal(
         [
             "this cluster stores a journal of Akka.Persistence, and the request is not for a journal",
-            "the request has format 8, and this server knows 7: upgrade the servers",
+            "the request has format 9, and this server knows 8: upgrade the servers",
         ],
-        new[] { _journal.Machine.Validate([1, 1, 0])!, _journal.Machine.Validate([(byte)'J', 8, 1])! });
+        new[] { _journal.Machine.Validate([1, 1, 0])!, _journal.Machine.Validate([(byte)'J', 9, 1])! });
 
     [Fact]
     public async Task A_large_delete_takes_steps_and_spares_the_events_that_come_meanwhile()
