@@ -2,14 +2,20 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
+using Akka.Persistence;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Naming;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.Tests.Entities;
 using RaftAkka.Cluster.Tests.Lifetime;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Testing;
+using RaftAkka.TestKit;
 using RaftAkka.Tool.Up;
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
 
@@ -27,12 +33,7 @@ public sealed class RefusedInstanceTests : ReleaseTest
     [Fact]
     public async Task It_records_nothing_and_fails_each_call_until_an_operator_accepts_it()
     {
-        var revision = 0L;
-        await RunAsync(First, async first =>
-        {
-            await first.Of<Purse>().ExecuteAsync("ann", new Fill());
-            revision = await first.RevisionAsync();
-        });
+        await RunAsync(First, first => first.Of<Purse>().ExecuteAsync("ann", new Fill()));
 
         await using var refused =
             await StartAsync(Renamed.With<Safe>("safe") with { Environment = Environments.Development });
@@ -55,11 +56,38 @@ public sealed class RefusedInstanceTests : ReleaseTest
         Assert.EndsWith($"delete the folder {Folder["data"]}.", refusal);
         await refused.Host.AwaitHealthAsync("raft-cluster", Unhealthy, refusal);
         await refused.Host.AwaitHealthAsync("raft-aggregates", Degraded, refusal);
-        Assert.Equal(revision, await refused.RevisionAsync());
+        Assert.Equal("purse", Assert.Single(AggregateEntry.AllIn(await refused.ReadCatalogAsync())).Name);
 
         await refused.AcceptAsync(refusal);
         await refused.Host.AwaitHealthAsync("raft-cluster", Healthy);
         Assert.Equal(1, await refused.Of<Purse>().ExecuteAsync("ann", new Fill()));
+    }
+
+    [Fact]
+    public async Task It_delivers_no_reminder_and_says_so_in_the_health_of_its_journal()
+    {
+        await RunAsync(First, async first =>
+        {
+            await first.Of<Purse>().ExecuteAsync("ann", new Fill());
+            var reminders = RaftReminders.Get(first.System);
+            reminders.Register("clerk", new Recorder(first.System));
+            await reminders.ScheduleAsync(Recipient.Actor("clerk"), "a", new Notes(1), TimeSpan.FromDays(1));
+        });
+        await using var refused = await StartAsync(Renamed);
+        var (clerk, kit) = (new Recorder(refused.System), JournalTestKit.Get(refused.System));
+        RaftReminders.Get(refused.System).Register("clerk", clerk);
+        await Assert.ThrowsAsync<CommandNotAppliedException>(() => kit.AdvanceAsync(TimeSpan.Zero));
+
+        var health = await JournalConnection.Of(refused.System, RaftPersistence.JournalPluginId)
+            .CheckHealthAsync(default);
+
+        Assert.Equal(PersistenceHealthStatus.Unhealthy, health.Status);
+        Assert.Contains(Cause, health.Description);
+        Assert.Empty(clerk.Messages);
+        await refused.AcceptAsync(health.Description!);
+        await refused.Host.AwaitHealthAsync("raft-cluster", Healthy);
+        await kit.AdvanceAsync(TimeSpan.FromDays(2));
+        Assert.IsType<Reminder>(await clerk.FirstAsync());
     }
 
     [Fact]

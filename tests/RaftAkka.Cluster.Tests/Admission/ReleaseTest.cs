@@ -64,7 +64,7 @@ internal sealed class Instance(IHost host) : IAsyncDisposable
         return gate.Refusal;
     }
 
-    public async Task<long> RevisionAsync() => (await AsTool().ReadCatalogAsync(default))!.Revision;
+    public async Task<CatalogContent> ReadCatalogAsync() => (await AsTool().ReadCatalogAsync(default))!;
 
     /// <summary>Does what the commands in a refusal do.</summary>
     public Task AcceptAsync(string refusal) => AsTool().TryChangeCatalogAsync(
