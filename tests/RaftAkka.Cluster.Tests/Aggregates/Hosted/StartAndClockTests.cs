@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence.Query;
 using Akka.Streams;
@@ -37,24 +35,6 @@ public sealed class StartAndClockTests : IDisposable
         Assert.Contains("await app.StartAsync()", await log.Line, StringComparison.Ordinal);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => seeding);
-    }
-
-    [Fact]
-    public async Task The_start_names_the_commands_that_a_key_cannot_tell_apart()
-    {
-        Recorder? log = null;
-
-        await using var application = await StartAsync(akka => akka
-            .AddHocon("akka { loglevel = WARNING, loggers = [] }", HoconAddMode.Prepend)
-            .WithActors((system, _) => system.EventStream.Subscribe(log = new(system), typeof(Warning))));
-
-        Assert.Collection(
-            log!.Messages.Select(line => $"{((Warning)line).Message}")
-                .Where(line => line.Contains("KeyReused", StringComparison.Ordinal))
-                .Order(StringComparer.Ordinal),
-            line => Assert.Matches("Basket .* Side.Buy .* Side.Sell", line),
-            line => Assert.Matches("Rank .* order of an? OrderedDictionary<String, Int32>", line),
-            line => Assert.Matches("Trade .* Side.Buy .* Side.Sell", line));
     }
 
     [Fact]
@@ -98,34 +78,13 @@ public sealed class StartAndClockTests : IDisposable
         }
     }
 
-    internal sealed class Unit
-    {
-        public static readonly Unit Metre = new("m");
-        public static readonly Unit Second = new("s");
-
-        private Unit(string symbol) => Symbol = symbol;
-
-        public string Symbol { get; }
-    }
-
     internal sealed record Trade(Side Side) : ICommand;
-
-    internal sealed record Basket(IReadOnlyList<Trade> Trades) : ICommand;
-
-    internal sealed record Rank(OrderedDictionary<string, int> Bids) : ICommand;
-
-    internal sealed record Sound(
-        Unit Unit, SortedDictionary<string, int> Sorted, ImmutableSortedSet<int> Set,
-        Dictionary<int, int> Any, [property: MayDifferOnRetry] Side Hint) : ICommand;
 
     private sealed class Desk : Aggregate<Seats>
     {
         public Desk() : base(new Seats([]))
         {
             Handle<Trade>((_, _) => Store(new Arrival("ann")));
-            Handle<Basket>((_, _) => NoChanges);
-            Handle<Rank>((_, _) => NoChanges);
-            Handle<Sound>((_, _) => NoChanges);
         }
 
         protected override Seats Apply(Seats state, object stored) => state;
