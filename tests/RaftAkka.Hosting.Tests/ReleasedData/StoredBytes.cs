@@ -3,6 +3,7 @@ using System.Text.Json;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Storage;
@@ -87,6 +88,12 @@ internal sealed class StoredBytes
         _machine is JournalMachine ? Commands.Select(command => (int)command[1]) : [];
 
     public IEnumerable<int> JournalStates => ValuesOfJournal('#').Select(counters => (int)counters[0]);
+
+    // The catalog's first key has no entry.
+    public IEnumerable<int> Shapes => ValuesOfJournal('Z').Skip(1)
+        .SelectMany(stored => CatalogEntry.ReadAll(stored))
+        .Where(entry => entry.Name.StartsWith("shape/", StringComparison.Ordinal))
+        .Select(entry => JsonElement.Parse(entry.Value.Span).GetProperty("Version").GetInt32());
 
     public IEnumerable<int> Events =>
         ValuesOfJournal('O').Select(record => (int)EventFields.OfRecord(record, out _).Content[0]);

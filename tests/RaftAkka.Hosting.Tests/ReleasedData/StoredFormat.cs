@@ -53,6 +53,7 @@ internal sealed record StoredFormat(
         new(
             "state of a journal", ["Counters"], bytes => bytes.JournalStates,
             FirstJournal, Shop, Views, null, CommandIds, Decisions, Headers, Catalog),
+        new("entries of the catalog", ["ClassShape"], bytes => bytes.Shapes, Catalog),
         new("content of an event", ["EventEncoder"], bytes => bytes.Events, FirstJournal, Headers),
         new("content of a snapshot", ["SnapshotCalls"], bytes => bytes.ActorSnapshots, FirstJournal),
         new(

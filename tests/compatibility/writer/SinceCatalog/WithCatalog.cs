@@ -1,12 +1,14 @@
+using Akka.Actor;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Shapes;
 using RaftAkka.Persistence.Storage;
 
 namespace RaftAkka.Compatibility;
 
-/// <summary>A catalog with a stored class and an accepted change, in the checkpoint and in the log.</summary>
+/// <summary>A catalog with a class, its shape and an accepted change, in the checkpoint and in the log.</summary>
 internal static class WithCatalog
 {
     private static readonly byte[] Id = "wallet-anna"u8.ToArray();
@@ -34,15 +36,24 @@ internal static class WithCatalog
         {
             ["classes"] =
                 [.. catalog.StoredClasses().Select(one => $"{one.Name}: {catalog.FindEvents(one)!.After}")],
+            ["shapes"] =
+            [
+                .. from entry in catalog.Under("shape/1/Shop.")
+                   select $"{entry.Name}: {entry.As<ClassShape>().Hash}",
+            ],
             ["accepted"] = [.. catalog.Under("accepted/").Select(one => $"{one.Name} at {one.Offset}")],
         };
     }
 
     private static async Task RecordAsync(JournalClient journal, long number, string name)
     {
+        using var system = ActorSystem.Create("shapes", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+        var type = new StoredType(StoredType.Json, name);
+        var payloads = new Payloads((ExtendedActorSystem)system, defaultSerializer: null);
         CatalogEntry[] entries =
         [
-            ClassEntries.OfEvent(new StoredType(StoredType.Json, name), new FirstEvents(After: null)),
+            ClassEntries.OfEvent(type, new FirstEvents(After: null)),
+            ClassEntries.OfShape(type, ClassShape.Of(typeof(Opened), StoredType.Json, payloads)!),
             Conflict.AcceptanceOf(new Conflict(name, "").Code),
         ];
         await journal.TryChangeCatalogAsync(revision: null, entries, default);
@@ -55,4 +66,6 @@ internal static class WithCatalog
         if (await journal.ExecuteAsync(write, default) is not Done)
             throw new InvalidOperationException("The journal has refused the event.");
     }
+
+    private sealed record Opened(string Owner, DayOfWeek Day, int[] Limits);
 }
