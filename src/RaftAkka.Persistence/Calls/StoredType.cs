@@ -1,5 +1,6 @@
 using System.Reflection.Metadata;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Newtonsoft.Json.Serialization;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
@@ -14,6 +15,10 @@ internal readonly record struct StoredType(int Serializer, string Name)
 {
     /// <summary>The id of Akka's default serializer, which writes no manifest.</summary>
     public const int Json = KnownSerializers.AkkaJson;
+
+    /// <summary>Akka's JSON names each assembly without its version, culture and key.</summary>
+    public static StoredType InJson(Type type) => new(
+        Json, Regex.Replace(type.AssemblyQualifiedName!, @", (Version|Culture|PublicKeyToken)=[^,\]]*", ""));
 
     /// <summary>Damaged bytes have no name, so their deserialization reports them.</summary>
     public static StoredType Of(ReadOnlySpan<byte> record)

@@ -3,7 +3,7 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using RaftAkka.AkkaInternals;
 
-namespace RaftAkka.Persistence.AkkaInternals;
+namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
 /// Lets a shard region find the shards that it has remembered in Akka's default <c>state-store-mode</c>,

@@ -5,7 +5,6 @@ using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
-using static Akka.Util.TypeExtensions;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -78,7 +77,7 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
     // An application may have stored a class with Akka's JSON before it had typed values.
     private IEnumerable<StoredType> NamesOf(Type type)
     {
-        yield return new StoredType(StoredType.Json, type.TypeQualifiedName());
+        yield return StoredType.InJson(type);
         if (payloads.TypedValues?.Names.Of(type) is { } typed)
             yield return new StoredType(TypedValueSerializer.Id, typed.Name);
     }
