@@ -23,7 +23,7 @@ public sealed class HelpOnTerminalTests
     public async Task Exit_statuses_are_a_paragraph_only_on_a_terminal()
     {
         Assert.Matches(@"\n *\n  Exit status 0", await HelpAsync(BothTools.Journal, true, "ids"));
-        Assert.Contains("first write. Exit status 0", await HelpAsync(BothTools.Journal, false, "ids"));
+        Assert.Contains("those events. Exit status 0", await HelpAsync(BothTools.Journal, false, "ids"));
     }
 
     private static async Task<string> HelpAsync(string program, bool isTerminal, params string[] command)
