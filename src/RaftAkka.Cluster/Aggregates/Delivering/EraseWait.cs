@@ -40,6 +40,9 @@ internal sealed class EraseWait(
     private readonly string _recipient = services.Type.RecipientOf(id).ToString();
     private readonly TimeSpan _start = services.Scheduler.Now;
 
+    /// <summary>A mere client cannot tell a slow message from a failing one, so it waits for both.</summary>
+    public bool IsOfClient { get; init; }
+
     // Null unless a handler has called the erase.
     private readonly HandlerRun? _caller = HandlerRun.FindCurrent(services.Instance);
 
@@ -149,7 +152,7 @@ internal sealed class EraseWait(
     private Task<bool> IsFailingAsync(StoredReminder message) =>
         deliveryOf(message.Queue) is AggregateDelivery delivery
             ? delivery.AwaitsRetryAsync(message)
-            : Task.FromResult(message.Attempts > 1);
+            : Task.FromResult(!IsOfClient && message.Attempts > 1);
 
     // The journal lists the messages from one sender to one recipient together, and in their order.
     private async IAsyncEnumerable<(StoredReminder First, StoredReminder Last)> ListSendersAsync(

@@ -36,7 +36,8 @@ internal sealed class RemoteRegion : IAggregateAccess, ICallRouter
         var reminders = RaftReminders.Get(system);
         JournalConnection.Of(system, reminders.Settings.Journal).Aggregates.Add(services.Type.Naming with
         {
-            NewEraseWait = id => new EraseWait(id, services, reminders.Store, deliveryOf: _ => null),
+            NewEraseWait = id =>
+                new EraseWait(id, services, reminders.Store, deliveryOf: _ => null) { IsOfClient = true },
         });
     }
 
