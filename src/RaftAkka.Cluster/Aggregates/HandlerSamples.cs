@@ -16,6 +16,10 @@ internal static class HandlerSamples
     {
         if (aggregate.IsAbstract || aggregate.GetConstructors() is not [var constructor]) return null;
 
+        // Such a parameter is a setting, and may choose the handlers.
+        if (constructor.GetParameters().Any(one => one.ParameterType.IsValueType || one.HasDefaultValue))
+            return null;
+
         try
         {
             object?[] services = [.. constructor.GetParameters().Select(one => StandIn(one.ParameterType))];
