@@ -17,6 +17,12 @@ internal sealed record ChangeCatalog(ReadOnlyMemory<byte> Entries) : JournalComm
 
     /// <summary>Whether the entries are imported, and keep their revisions and offsets.</summary>
     public bool IsImport { get; init; }
+
+    /// <summary>
+    /// Whether all other entries go. A release that has run on an import's empty target has not been compared
+    /// with the imported catalog, so it must not count as one that has run.
+    /// </summary>
+    public bool Clears { get; init; }
 }
 
 /// <summary>The catalog has another revision than the command names.</summary>

@@ -47,6 +47,8 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
         var head = FindHead(state)!.Value;
         if (change.Revision is { } required && required != head.Revision) return new CatalogChanged();
 
+        if (change.Clears) state.DeleteRange([.. HeadKey, 0], Keys.EndOf(HeadKey));
+
         var next = head with { Revision = head.Revision + 1 };
         using var value = new Packer();
         foreach (var entry in CatalogEntry.ReadAll(change.Entries))
@@ -63,15 +65,6 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
 
         if (value.Length > 0) Write(next);
         return Done.Instance;
-    }
-
-    /// <summary>
-    /// Call it at the start of an import. A release that has run on the empty journal has not been compared
-    /// with the imported data, so it must not count as one that has run.
-    /// </summary>
-    public void Clear()
-    {
-        if (counters.HasCatalog) state.DeleteRange([.. HeadKey, 0], Keys.EndOf(HeadKey));
     }
 
     /// <summary>Call it at the end of an import, whose events no instance has listed.</summary>

@@ -16,7 +16,6 @@ internal sealed class ImportCommands(
     {
         if (counters.LastOffset != import.After) return new ImportConflict(import.After);
 
-        if (!closed.IsHeld && counters.LastOffset == 0) catalog.Clear();
         closed.Take();
 
         // The tail of the live queries has no holes, so they continue from the state.

@@ -93,7 +93,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         using Packer items = new(), reminders = new(), projections = new(), views = new();
         using Packer commandIds = new(), keys = new(), catalog = new();
         var (saves, edits) = (new List<Task>(), 0);
-        var (isLocked, offset, bytes) = (false, 0L, 0L);
+        var (isLocked, hasCatalog, offset, bytes) = (false, false, 0L, 0L);
         foreach (var record in records)
         {
             // The first command closes the journal to applications.
@@ -145,7 +145,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             views.Clear();
             if (keys.Length > 0) Execute(new ImportKeys(keys.ToArray()));
             keys.Clear();
-            if (catalog.Length > 0) Execute(new ChangeCatalog(catalog.ToArray()) { IsImport = true });
+            if (catalog.Length > 0)
+                Execute(new ChangeCatalog(catalog.ToArray()) { IsImport = true, Clears = !hasCatalog });
+            hasCatalog |= catalog.Length > 0;
             catalog.Clear();
             (saves, items.Length, reminders.Length, projections.Length, edits, bytes) = ([], 0, 0, 0, 0, 0);
         }

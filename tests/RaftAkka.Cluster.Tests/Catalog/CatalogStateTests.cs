@@ -27,13 +27,15 @@ public sealed class CatalogStateTests : IDisposable
     }
 
     [Fact]
-    public async Task An_import_forgets_the_releases_of_the_empty_journal_and_its_events_are_unlisted()
+    public async Task An_imported_catalog_replaces_that_of_the_target_and_its_events_are_unlisted()
     {
         await Client.TryChangeCatalogAsync(0, [Entry("aggregate/basket", 1)], default);
         _journal.Apply(new ImportEvents(After: 0, LastOffset: 7, default));
+        var imported = CatalogEntry.Encode([Entry("aggregate/cart", 1)]);
+        _journal.Apply(new ChangeCatalog(imported) { Clears = true });
         _journal.Apply(new EndImport(LastOffset: 7));
 
-        Assert.Empty((await ReadAsync()).Under(""));
+        Assert.Equal("aggregate/cart", Assert.Single((await ReadAsync()).Under("")).Name);
         Assert.Equal(7, (await ReadAsync()).UnlistedThrough);
     }
 

@@ -35,7 +35,7 @@ public sealed class CatalogCopyTests : IDisposable
     public async Task An_import_replaces_what_an_instance_has_recorded_in_the_target_and_can_be_repeated()
     {
         await FillAsync(_source.Client);
-        await PutAsync(_target.Client, "own", "stays");
+        await PutAsync(_target.Client, "own", "goes");
         await PutAsync(_target.Client, "shape/a", "goes");
         var path = Export();
 
@@ -43,7 +43,7 @@ public sealed class CatalogCopyTests : IDisposable
         Import(path);
 
         var entries = await EntriesAsync(_target.Client);
-        Assert.Equal(["own 1 0 \"stays\"", .. Recorded], entries);
+        Assert.Equal(Recorded, entries);
     }
 
     [Fact]

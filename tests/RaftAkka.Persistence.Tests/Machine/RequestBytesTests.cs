@@ -150,7 +150,7 @@ public sealed class RequestBytesTests
         (new ChangeCatalog(CatalogEntry.Encode([new("n", Data)])) { Revision = 2, KeepsExisting = true },
             "4A08 7300 00 0301000000 016E 01DD 0000"),
         (new ChangeCatalog(CatalogEntry.Encode([new("n", Data) { Revision = 2, Offset = 3 }]))
-            { IsImport = true }, "4A08 7300 00 0000010000 016E 01DD 0203"),
+            { IsImport = true, Clears = true }, "4A08 7300 00 0000010100 016E 01DD 0203"),
         (new ReadCatalog(After: N), "4A08 7400 016E 0000000000"),
     ];
 
