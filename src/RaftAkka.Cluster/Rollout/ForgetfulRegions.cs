@@ -24,7 +24,7 @@ internal sealed class ForgetfulRegions : IExtension
     private static readonly ProblemCode Code = new("remembered-entities");
 
     private readonly ExtendedActorSystem _system;
-    private readonly ConcurrentDictionary<string, Problem> _stopped = new();
+    private readonly ConcurrentDictionary<string, Problem> _found = new();
 
     private ForgetfulRegions(ExtendedActorSystem system)
     {
@@ -46,16 +46,19 @@ internal sealed class ForgetfulRegions : IExtension
     {
         foreach (var part in ClusterPart.FindAll(_system).Where(Forgets))
         {
-            var text = $"The shard region '{MessageText.Line(part.Type!)}' was stopped, because a restart of "
-                + "all nodes would forget its entities. Akka only stores those on disk if such a region is "
-                + "the first of its role. Add it first, with WithShardRegion, or set "
-                + "remember-entities-store = eventsourced.";
-            if (_stopped.TryAdd(part.Type!, new Problem(Code, ProblemSeverity.DelaysStart, text)))
+            // Once this instance is ready, the rollout continues, so no instance would have the region.
+            var stops = !NodeRuntime.Of(_system).Health.WasReady;
+            var text = $"The shard region '{MessageText.Line(part.Type!)}' "
+                + (stops ? "was stopped" : "is unsafe")
+                + ", because a restart of all nodes would forget its entities. Akka only stores those on "
+                + "disk if such a region is the first of its role. Add it first, with WithShardRegion, or "
+                + "set remember-entities-store = eventsourced.";
+            if (_found.TryAdd(part.Type!, new Problem(Code, ProblemSeverity.DelaysStart, text)))
                 Logging.GetLogger(_system, this).Error(LogId.SettingDoubtful, "{0}", text);
-            part.Region!.Tell(GracefulShutdown.Instance, ActorRefs.NoSender);
+            if (stops) part.Region!.Tell(GracefulShutdown.Instance, ActorRefs.NoSender);
         }
 
-        return _stopped.Values;
+        return _found.Values;
     }
 
     private bool Forgets(ClusterPart part) => !part.IsProxy

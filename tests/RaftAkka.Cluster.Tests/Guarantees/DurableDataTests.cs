@@ -94,6 +94,25 @@ public sealed class DurableDataTests : IDisposable
     }
 
     [Fact]
+    public async Task A_late_region_keeps_running_at_an_instance_that_is_ready()
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .WithRaftCluster(_folder.Path)
+            .AddHocon("akka.cluster.sharding.remember-entities-store = ddata", HoconAddMode.Prepend)
+            .WithProjection("p", (_, _) => Task.CompletedTask));
+        await Within.Eventually("the projection has its region", () => HasProjection(node.System));
+        await Within.Eventually(
+            "it is ready", () => Readiness.ReportAsync(node.System, default), report => report.IsReady);
+
+        var settings = ClusterShardingSettings.Create(node.System).WithRememberEntities(true);
+        var late = await ClusterSharding.Get(node.System).StartAsync("late", Echo.Props, settings, OneShard);
+
+        var health = await Readiness.PeekAsync(node.System, CancellationToken.None);
+        Assert.Contains("'late' is unsafe", health.ToResult("").Description, StringComparison.Ordinal);
+        await late.Ask("a", Patience.Limit);
+    }
+
+    [Fact]
     public async Task A_late_region_runs_if_the_application_wants_no_durable_keys()
     {
         await using var node = await HostedNode.StartAsync(akka => akka
