@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Reflection;
 using System.Text;
 using Akka.Actor;
@@ -86,6 +87,7 @@ public sealed class RaftViews : IExtension
         var hasBatchHandler = typeof(THandler).IsAssignableTo(typeof(IBatchViewHandler<TContext>));
         var view = new RunningView(new ViewPlan(name, options.Limits, types, log)
         {
+            DecodingCulture = CultureInfo.CurrentCulture,
             Key = Encoding.UTF8.GetBytes(name),
             Selection = options.Selection,
             Version = options.Version,

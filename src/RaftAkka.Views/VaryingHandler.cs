@@ -21,7 +21,7 @@ internal static class VaryingHandler
         string?[] mistakes =
         [
             code.FindVaryingValue(methods, "Take the value from the event or its envelope."),
-            code.FindMisreadNumber(methods),
+            code.FindMisreadText(methods),
             ChangedFields.FindIn(
                 code, methods, "The handler lacks that data after a restart or a failure. Keep it in a row."),
         ];

@@ -19,7 +19,7 @@ internal static class ReplayCheck
             "Apply", BindingFlags.Instance | BindingFlags.NonPublic, [type.State, typeof(object)])!;
         var mistake =
             code.FindVaryingValue([apply], "Take the value in the handler, and store it in the event.")
-            ?? code.FindMisreadNumber([apply])
+            ?? code.FindMisreadText([apply])
             ?? ChangedFields.FindIn(
                 code, [apply, .. HandlersOf(code)],
                 "Each run of a handler gets a new object, which lacks that data. Keep it in the state.");

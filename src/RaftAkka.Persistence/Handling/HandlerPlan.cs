@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Event;
 
 namespace RaftAkka.Persistence.Handling;
@@ -15,6 +16,9 @@ internal abstract record HandlerPlan(
 
     /// <summary>The number of attempts after which an event is skipped; null if it never is.</summary>
     public virtual int? AttemptsMax => null;
+
+    /// <summary>The culture for serializers and adapters, if the handler runs in another one.</summary>
+    public CultureInfo? DecodingCulture { get; init; }
 
     // The simulator replaces these two.
     public TimeProvider Clock { get; init; } = TimeProvider.System;

@@ -1,9 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Telemetry;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -88,17 +91,25 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
     /// <summary>What the adapters make of a stored event. An event of no named type may have none.</summary>
     protected IEnumerable<EventEnvelope> PartsOf(PendingEvent pending)
     {
-        if (plan.Types.Read(pending.Record.Span, _decoder) is not { } stored) yield break;
+        if (Decode(pending) is not var (stored, parts)) yield break;
 
         var tags = EventDecoder.TagsOf(pending.Record.Span);
-        var adapter = plan.Types.Adapters.Get(stored.Payload.GetType());
-        foreach (var payload in adapter.FromJournal(stored.Payload, stored.Manifest).Events)
+        foreach (var payload in parts.Events)
         {
             _cancellation.Token.ThrowIfCancellationRequested();
             yield return new EventEnvelope(
                 new Sequence(pending.Offset), stored.PersistenceId, stored.SequenceNr, payload,
                 stored.Timestamp, tags).Attach(EventDecoder.HeadersOf(pending.Record.Span));
         }
+    }
+
+    private (IPersistentRepresentation Stored, IEventSequence Parts)? Decode(PendingEvent pending)
+    {
+        using InvariantScope? culture = plan.DecodingCulture is { } own ? InvariantScope.Enter(own) : null;
+        if (plan.Types.Read(pending.Record.Span, _decoder) is not { } stored) return null;
+
+        var adapter = plan.Types.Adapters.Get(stored.Payload.GetType());
+        return (stored, adapter.FromJournal(stored.Payload, stored.Manifest));
     }
 
     private async Task HandleBatchAsync(ProjectionBatch batch)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Reflection;
 using System.Security.Cryptography;
 
@@ -24,16 +25,29 @@ internal static class VaryingValues
         _ => used.DeclaringType == typeof(RandomNumberGenerator),
     };
 
-    /// <summary>Whether a member reads a fraction from text, and takes no culture.</summary>
-    public static bool ParsesInCurrentCulture(MemberInfo used) => used is MethodInfo method
-        && (method.DeclaringType == typeof(Convert)
-            ? method.Name is "ToDecimal" or "ToDouble" or "ToSingle"
-                && method.GetParameters()[0].ParameterType == typeof(string)
-            : method.Name is "Parse" or "TryParse"
-                && Type.GetTypeCode(method.DeclaringType) is >= TypeCode.Single and <= TypeCode.Decimal)
-        && !method.GetParameters().Any(one => one.ParameterType == typeof(IFormatProvider));
+    /// <summary>
+    /// Whether a member reads a fraction or a date without a culture, and the invariant culture would misread
+    /// what the current one writes.
+    /// </summary>
+    public static bool MisreadsCurrentCulture(MemberInfo used) => ParsedBy(used) switch
+    {
+        nameof(Decimal) or nameof(Double) or nameof(Single) =>
+            NumberFormatInfo.CurrentInfo.NumberDecimalSeparator is not ".",
+        nameof(DateTime) or nameof(DateTimeOffset) or nameof(DateOnly) =>
+            DateTimeFormatInfo.CurrentInfo.ShortDatePattern.StartsWith('d'),
+        _ => false,
+    };
 
     public static string NameOf(MemberInfo source) => source is ConstructorInfo
         ? $"new {source.DeclaringType!.Name}()"
         : $"{source.DeclaringType!.Name}.{source.Name.Replace("get_", "", StringComparison.Ordinal)}";
+
+    // The name of the type that a method of .NET reads from text, if it takes no culture.
+    private static string? ParsedBy(MemberInfo used) =>
+        used is not MethodInfo { DeclaringType: { } owner } method || !owner.IsOfDotNet()
+        || method.GetParameters().Any(one => one.ParameterType == typeof(IFormatProvider)) ? null
+        : method.Name is "Parse" or "TryParse" ? owner.Name
+        : owner == typeof(Convert) && method.GetParameters() is [var text]
+            && text.ParameterType == typeof(string) ? method.ReturnType.Name
+        : null;
 }

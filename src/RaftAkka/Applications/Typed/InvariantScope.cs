@@ -8,10 +8,13 @@ namespace RaftAkka.Typed;
 /// </summary>
 internal readonly struct InvariantScope(CultureInfo formats, CultureInfo texts) : IDisposable
 {
-    public static InvariantScope Enter()
+    public static InvariantScope Enter() => Enter(CultureInfo.InvariantCulture);
+
+    /// <summary>Leaves the invariant culture for code that must read as its writer has written.</summary>
+    public static InvariantScope Enter(CultureInfo culture)
     {
         var scope = new InvariantScope(CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
-        Set(CultureInfo.InvariantCulture, CultureInfo.InvariantCulture);
+        Set(culture, culture);
         return scope;
     }
 

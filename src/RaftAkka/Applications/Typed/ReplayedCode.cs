@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
@@ -52,15 +51,14 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
 
     /// <summary>
     /// For code that runs in an <see cref="InvariantScope"/>. It would read "1,5" as 15 without an error, and
-    /// the rest of a process with a decimal comma writes such text. Null if it parses no such number.
+    /// the rest of a process with a decimal comma writes such text. Null if it parses no such text.
     /// </summary>
-    public string? FindMisreadNumber(IEnumerable<MethodBase> roots) =>
-        NumberFormatInfo.CurrentInfo.NumberDecimalSeparator is "." ? null : UsesFrom(roots)
-            .Where(use => VaryingValues.ParsesInCurrentCulture(use.Used))
-            .Select(use => $"{Describe(use.User)} uses {VaryingValues.NameOf(use.Used)} without a culture. "
-                + "It runs in the invariant culture, so it would misread the fractions that the rest of this "
-                + "process writes. Pass it the culture in which the text was written.")
-            .FirstOrDefault();
+    public string? FindMisreadText(IEnumerable<MethodBase> roots) => UsesFrom(roots)
+        .Where(use => VaryingValues.MisreadsCurrentCulture(use.Used))
+        .Select(use => $"{Describe(use.User)} uses {VaryingValues.NameOf(use.Used)} without a culture. It "
+            + "runs in the invariant culture, so it would misread the fractions or dates that the rest of "
+            + "this process writes. Pass it the culture in which the text was written.")
+        .FirstOrDefault();
 
     /// <summary>What some methods use, themselves or through the application's other methods.</summary>
     public IEnumerable<CodeUse> UsesFrom(IEnumerable<MethodBase> roots) => IsExempt(owner) ? []

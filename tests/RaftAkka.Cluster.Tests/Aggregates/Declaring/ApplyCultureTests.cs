@@ -25,6 +25,17 @@ public sealed class ApplyCultureTests
         Assert.Null(ReplayCheckTests.RefusalOf(typeof(ParsingInvariantly)));
     }
 
+    [Theory]
+    [InlineData("M/d/yyyy", false), InlineData("yyyy/MM/dd", false), InlineData("dd/MM/yyyy", true)]
+    public void A_date_that_Apply_would_misread_stops_the_start(string pattern, bool isRefused)
+    {
+        var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        culture.DateTimeFormat.ShortDatePattern = pattern;
+        CultureInfo.CurrentCulture = culture;
+
+        Assert.Equal(isRefused, ReplayCheckTests.RefusalOf(typeof(ParsingDates)) is not null);
+    }
+
     private static CultureInfo WithComma()
     {
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
@@ -41,6 +52,13 @@ public sealed class ApplyCultureTests
     {
 #pragma warning disable CA1305 // The missing culture is the subject.
         protected override decimal Apply(decimal state, object stored) => decimal.Parse((string)stored);
+#pragma warning restore CA1305
+    }
+
+    internal sealed class ParsingDates() : Aggregate<int>(0)
+    {
+#pragma warning disable CA1305 // The missing culture is the subject.
+        protected override int Apply(int state, object stored) => Convert.ToDateTime((string)stored).Day;
 #pragma warning restore CA1305
     }
 
