@@ -31,6 +31,10 @@ public sealed class JournalPolicy : IKeyPolicy
                 PingJournal or ProbeWrite or AdoptRules or PollErases or ReadUseOfHeaders =>
                     prefixes.Count > 0,
                 ChangeReminders change => CoversRecipients(prefixes, change.Edits.Span),
+                ChangeMessages change => MessageEdit.ReadAll(change.Edits.Span)
+                    .TrueForAll(edit => Covers(prefixes, Encoding.UTF8.GetBytes(edit.Message.Recipient))),
+                PauseDeliveries { Class.IsEmpty: false } pause =>
+                    Covers(prefixes, [.. pause.Class.Span, (byte)'/']),
                 WriteWithReminders write =>
                     Covers(prefixes, write.Id.Span) && CoversRecipients(prefixes, write.Edits.Span),
                 StoreDecisions write => Covers(prefixes, write.Id.Span)

@@ -10,6 +10,7 @@ using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Inspecting;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
@@ -66,6 +67,17 @@ public sealed class RaftPersistence : IExtension
     {
         ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
         return JournalConnection.Of(_system, journalPluginId).StartAndWait();
+    }
+
+    /// <summary>
+    /// Starts a journal unless it runs, and returns the operator's client for its pending messages.
+    /// </summary>
+    /// <param name="journalPluginId">The path of the journal's section.</param>
+    public MessageClient GetMessages(string journalPluginId = JournalPluginId)
+    {
+        GetClient(journalPluginId);
+        var connection = JournalConnection.Of(_system, journalPluginId);
+        return new MessageClient(() => connection.Client);
     }
 
     /// <summary>

@@ -43,6 +43,7 @@ internal sealed class JournalInvariants
         check.CheckIdsWithOnlyDecisions();
         check.CheckSnapshots();
         check.CheckReminders();
+        check.CheckStatuses();
         check.CheckProjections();
         check.CheckKeptEvents();
         return [.. check._broken.Distinct()];
@@ -228,6 +229,56 @@ internal sealed class JournalInvariants
                 ReminderTable.FindQueue(
                     _state, queue)!.Count == rows.Count(row => row.Reminder.Queue == queue),
                 "a queue counts its reminders");
+    }
+
+    private void CheckStatuses()
+    {
+        var messages = All("R"u8)
+            .Select(pair => ReminderTable.Decode(pair.Key.AsSpan(1), pair.Value).Reminder)
+            .Where(message => message.Status is not null).ToList();
+        foreach (var message in messages)
+        {
+            var status = message.Status!;
+            var isWaiting = status.Step == LaneStep.Waiting;
+            Require(
+                status.IsTroubled == _state.Find(StatusIndex.TroubledKey(message.Name())) is not null,
+                "a failing or parked message is in their index");
+            Require(
+                !isWaiting || _state.Find(StatusIndex.TurnKey(message.Queue, status.Lane, status.Turn))
+                    ?.SequenceEqual(message.Name()) == true,
+                "a waiting message has its turn");
+            Require(
+                !(isWaiting || status.IsParked) || message.Next == StoredReminder.TicksMax,
+                "no claim finds a waiting or parked message");
+            Require(!status.IsPaused && _counters.HasCatalog, "a status is no answer, and has its level");
+        }
+
+        Require(
+            All("Mt"u8).Count == messages.Count(one => one.Status!.IsTroubled)
+                && All("Mw"u8).Count == messages.Count(one => one.Status!.Step == LaneStep.Waiting),
+            "each key of a status has its message");
+        foreach (var queue in ReminderTable.FindQueues(_state, []))
+            CheckCounts(
+                queue, [.. messages.Where(one => one.Queue == queue.Name).Select(one => one.Status!)]);
+    }
+
+    private void CheckCounts(ReminderQueue queue, List<MessageStatus> all)
+    {
+        Require(
+            queue.Failing == all.Count(one => one.IsFailing)
+                && queue.Parked == all.Count(one => one.IsParked),
+            "a queue counts its failing and parked messages");
+        Require(
+            queue.Lanes.Sum(one => one.Waiting + one.Active) == all.Count(one => one.Step != LaneStep.None),
+            "each paced message has its lane");
+        foreach (var lane in queue.Lanes)
+        {
+            var waiting = all.FindAll(one => one.Step == LaneStep.Waiting && one.Lane == lane.Pace.Name);
+            Require(
+                lane.Waiting == waiting.Count && waiting.TrueForAll(one => one.Turn >= lane.FirstTurn),
+                "a lane counts its waiting messages, and none lies before its start");
+            Require(!lane.NeedsClaim || queue.First.Time <= lane.ClaimTime, "a lane gets its next claim");
+        }
     }
 
     private void CheckProjections()

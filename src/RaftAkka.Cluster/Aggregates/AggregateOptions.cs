@@ -1,3 +1,5 @@
+using RaftAkka.Persistence.Reminders;
+
 namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>The settings of one class of aggregates.</summary>
@@ -46,4 +48,33 @@ public sealed class AggregateOptions
     /// them. The journal records the choice for good. By default, the calls of such an id fail.
     /// </summary>
     public Func<string, SnapshotChoice> OnSnapshotConflict { get; set; } = _ => SnapshotChoice.Fail;
+
+    internal Dictionary<Type, Pace> Paces { get; } = [];
+
+    /// <summary>
+    /// Limits the handlers of one type of messages or reminders at this class, in the whole cluster. The
+    /// others wait in the journal, which counts as neither time nor attempt.
+    /// </summary>
+    /// <typeparam name="TMessage">A type for which the class has a handler.</typeparam>
+    /// <param name="concurrent">The most handlers that run at once; null for any number.</param>
+    /// <param name="perSecond">
+    /// The most that begin in any second, from 0.0001 to 1,000,000; null for any rate. They are evenly
+    /// spread, and reach nine tenths of it.
+    /// </param>
+    /// <exception cref="ArgumentException">Both limits are null, or one is out of range.</exception>
+    public void Limit<TMessage>(int? concurrent = null, double? perSecond = null)
+        where TMessage : notnull
+    {
+        if ((concurrent, perSecond) is (null, null) or ( < 1, _) or (_, not (null or (>= 1e-4 and <= 1e6))))
+            throw new ArgumentException(FormattableString.Invariant(
+                $"The Limit of {typeof(TMessage).Name} has concurrent '{concurrent}' and perSecond ")
+                + FormattableString.Invariant($"'{perSecond}'. Give it concurrent from 1 on, perSecond from ")
+                + "0.0001 to 1,000,000, or both.");
+
+        // The end of a long name tells it from the others.
+        var name = typeof(TMessage).ToString();
+        Paces[typeof(TMessage)] = new Pace(
+            name[^Math.Min(name.Length, 200)..], concurrent ?? long.MaxValue,
+            perSecond is { } rate ? Pace.IntervalOf(rate) : 0);
+    }
 }

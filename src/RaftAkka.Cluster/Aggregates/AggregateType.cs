@@ -57,6 +57,11 @@ internal sealed class AggregateType
         Label = StateShape.LabelOf(State, sample.Version);
         IsAsyncByInput =
             sample.Handlers.All.ToFrozenDictionary(one => one.Key, one => one.Value.IsAsync);
+        var unhandled =
+            options.Paces.Keys.Where(one => !IsAsyncByInput.ContainsKey((InputKind.Message, one)));
+        SettingRules.Require(
+            $"The limits of the aggregate '{name}'",
+            [.. unhandled.Select(message => Handlers.DescribeMissing(type, InputKind.Message, message))]);
     }
 
     public Type Class { get; }

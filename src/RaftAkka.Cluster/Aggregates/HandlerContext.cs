@@ -50,8 +50,8 @@ public sealed class HandlerContext
     public DateTimeOffset Now { get; }
 
     /// <summary>
-    /// The number of this run for a message or a reminder, from 1 on. After a restart, or a move to another
-    /// instance, it may be too low, but it is never too high. It is always 1 for a command and a query.
+    /// How often the handler of this message or reminder has failed, plus 1. The journal keeps that number
+    /// until an operator retries the message. It is always 1 for a command and a query.
     /// </summary>
     public int Attempt { get; internal init; } = 1;
 

@@ -24,6 +24,7 @@ internal sealed class ReminderWork(ReminderStore store, LocalRecipients recipien
 
             var stored = reminder.Stored;
             var sender = (stored.Recipient, MessageKeys.PrefixOf(stored.Key));
+            if (stored.Status is { IsParked: true }) blockedSenders.Add(sender);
             if (blockedSenders.Contains(sender)) continue;
 
             var pending = new PendingReminder(reminder.Id, reminder.Due, ReminderText.Of(stored));

@@ -39,7 +39,7 @@ internal sealed record StoredDecision(
                 throw new InvalidDataException($"a write has at most {all.Count} decisions");
 
             DecisionCause cause = fields.Number(OfMessage) == OfMessage
-                ? new HandledMessage(StoredReminder.Read(ref fields))
+                ? new HandledMessage(StoredReminder.Read(ref fields, mayHaveStatus: false))
                 : new DecidedCommand(
                     CommandKey.Read(ref fields), fields.BytesOf(bytes, JournalLimits.FingerprintBytesMax),
                     fields.BytesOf(bytes, JournalLimits.OutcomeBytesMax));

@@ -61,7 +61,7 @@ internal static class MessageReads
 
             var row = ReminderTable.Find(view, next.Value)!;
             payloadBytes += row.Reminder.Message.Length;
-            if (row.Reminder.Attempts != 1) continue;
+            if (row.Reminder.OpenClaims != 1) continue;
 
             messages.Add(row.Reminder with { Message = [] });
             answerBytes += next.Value.Length;

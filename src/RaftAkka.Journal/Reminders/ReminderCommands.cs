@@ -8,7 +8,8 @@ namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>Applies the commands that change and claim reminders. Times are the log's, in ticks.</summary>
 internal sealed class ReminderCommands(
-    IStateWriter state, Counters counters, ReminderTable table, IdTable ids, EventCommands events)
+    IStateWriter state, Counters counters, ReminderTable table, IdTable ids, EventCommands events,
+    MessageCommands messages)
 {
     // A claim ends after so many bytes, so that one answer holds its reminders.
     private const int ClaimBytesMax = 256 * 1024;
@@ -54,39 +55,50 @@ internal sealed class ReminderCommands(
 
     public RemindersClaimed Claim(ClaimReminders claim, long leaderTime)
     {
-        // With the earlier clock, one that jumps ahead neither fires a reminder nor strands its retry.
-        var now = Math.Min(claim.NodeTime, claim.IgnoresLeaderClock ? StoredReminder.TicksMax : leaderTime);
-        var countMax = Math.Min(claim.CountMax, JournalLimits.ReminderEditsMax);
+        var time = QueueTime.Of(claim.NodeTime, leaderTime, claim.IgnoresLeaderClock);
+        var (now, countMax) = (time.Now, Math.Min(claim.CountMax, JournalLimits.ReminderEditsMax));
         var queue = table.Open(Encoding.UTF8.GetString(claim.Queue.Span));
         var positions = new List<QueuePosition>();
+        if (table.Pauses.Covers(queue.Name))
+            return new RemindersClaimed(ReminderQueue.Empty.Time, leaderTime, positions);
 
         // All instances wake for the same message, and only the first gets it. The others need no search.
         if (counters.MayHaveDecisions && queue.First.Time > now)
             return new RemindersClaimed(queue.First.Time, leaderTime, positions);
 
+        var bytes = Invite(queue, time, claim.MinBackoff, (countMax + 1) / 2, positions);
         var end = EndOfScan(queue, now);
         using var due = state.Scan(
             ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, end));
         queue.First = end;
-        for (var (count, bytes) = (0, 0); due.MoveNext(); count++)
+        for (var count = positions.Count; due.MoveNext(); count++)
         {
             var place = (Time: Keys.Position(due.Key[..^8]), Serial: Keys.Position(due.Key));
-            if (place.Time > now || count == countMax || bytes >= ClaimBytesMax)
+            if (place.Time > now || count >= countMax || bytes >= ClaimBytesMax)
             {
                 if (place.CompareTo(queue.First) < 0) queue.First = place;
                 break;
             }
 
             var old = ReminderTable.Find(state, due.Value)!;
+            if (old.Reminder.Status is not null && messages.TryWithhold(old, time)) continue;
+
             var attempts = Math.Min(old.Reminder.Attempts, int.MaxValue - 1);
             var backoff = Int128.Min((Int128)claim.MinBackoff << Math.Min(attempts, 62), claim.MaxBackoff);
             var next = (long)Int128.Min(now + backoff, StoredReminder.TicksMax);
-            table.Put(
-                old, old.Reminder with { Attempts = attempts + 1, Claimed = now, Next = next }, old.Writer);
+            var claimed = old.Reminder with
+            {
+                Attempts = attempts + 1,
+                Claimed = now,
+                Next = next,
+                Status = old.Reminder.Status?.Released(),
+            };
+            table.Put(old, claimed, old.Writer);
             positions.Add(new QueuePosition(next, queue.LastSerial));
             bytes += due.Value.Length + old.Reminder.Message.Length;
         }
 
+        queue.CallClaimForLanes();
         return new RemindersClaimed(queue.First.Time, leaderTime, positions);
     }
 
@@ -105,6 +117,27 @@ internal sealed class ReminderCommands(
         }
 
         return null;
+    }
+
+    // The lanes take turns, and leave half of a claim to the other reminders. Returns the bytes.
+    private int Invite(
+        ReminderQueue queue, QueueTime time, long timeout, long countMax, List<QueuePosition> positions)
+    {
+        var bytes = 0;
+        for (var before = -1; before < positions.Count;)
+        {
+            before = positions.Count;
+            foreach (var lane in queue.Lanes)
+            {
+                if (positions.Count >= countMax || bytes >= ClaimBytesMax / 2) return bytes;
+                if (messages.Invite(queue, lane, time, timeout) is not { } invited) continue;
+
+                positions.Add(new QueuePosition(invited.Next, queue.LastSerial));
+                bytes += invited.Name().Length + invited.Message.Length;
+            }
+        }
+
+        return bytes;
     }
 
     // From level 5 on, a claim that finds reminders looks only a little further for the next one. In a busy
@@ -183,7 +216,7 @@ internal sealed class ReminderCommands(
     private static StoredReminder DueAt(StoredReminder reminder, long time)
     {
         var due = Math.Min(time, StoredReminder.TicksMax);
-        return reminder with { Due = due, Next = due, Attempts = 0, Claimed = 0 };
+        return reminder with { Due = due, Next = due, Attempts = 0, Claimed = 0, Status = null };
     }
 
     private bool IsId(long number) =>

@@ -47,8 +47,13 @@ internal sealed record ReminderEdit(
     public static byte[] Encode(IEnumerable<ReminderEdit> edits)
     {
         using var fields = new Packer();
-        foreach (var edit in edits)
-            edit.Reminder.WriteTo(fields.Number((long)edit.Action).Number(edit.Delay).Number(edit.Limit));
+        foreach (var (action, reminder, delay, limit) in edits)
+        {
+            var keepsStatus = reminder.Status is null || action == ReminderAction.Import;
+            (keepsStatus ? reminder : reminder with { Status = null })
+                .WriteTo(fields.Number((long)action).Number(delay).Number(limit));
+        }
+
         return fields.ToArray();
     }
 
@@ -63,7 +68,11 @@ internal sealed record ReminderEdit(
                 throw new InvalidDataException($"a command changes at most {all.Count} reminders");
 
             var (delay, limit) = (fields.Number(StoredReminder.TicksMax), fields.Number());
-            all.Add(new ReminderEdit(action, StoredReminder.Read(ref fields), delay, limit));
+            var reminder = StoredReminder.Read(ref fields, mayHaveStatus: action == ReminderAction.Import);
+            if (reminder.Status?.IsImportable(reminder.Next) == false)
+                throw new InvalidDataException("an imported message has an invalid status");
+
+            all.Add(new ReminderEdit(action, reminder, delay, limit));
             if (action is ReminderAction.Cancel or ReminderAction.Acknowledge) continue;
 
             // Lists and exports read the serializer's id and the manifest.

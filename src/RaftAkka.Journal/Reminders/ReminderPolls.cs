@@ -12,10 +12,12 @@ internal sealed class ReminderPolls(Func<QueueStart, byte[]> encode)
     private readonly Dictionary<string, HashSet<Poll>> _waiting = new(StringComparer.Ordinal);
     private readonly Func<QueueStart, byte[]> _encode = encode;
     private IStateReader? _state;
+    private Pauses _pauses = Pauses.None;
 
+    /// <summary>Call it also when the pauses have changed.</summary>
     public void OnOpened(IStateReader state)
     {
-        _state = state;
+        (_state, _pauses) = (state, Pauses.ReadFrom(state));
         foreach (var queue in _waiting.Keys.ToArray()) OnChanged(queue, FirstOf(queue));
     }
 
@@ -38,7 +40,9 @@ internal sealed class ReminderPolls(Func<QueueStart, byte[]> encode)
 
     // An unknown queue counts as overdue, so the node claims, which adds the queue.
     private long FirstOf(string queue) =>
-        _state is null ? 0 : ReminderTable.FindQueue(_state, queue)?.First.Time ?? 0;
+        _state is null || ReminderTable.FindQueue(_state, queue) is not { } found ? 0
+        : _pauses.Covers(queue) ? ReminderQueue.Empty.Time
+        : found.First.Time;
 
     private sealed class Poll(ReminderPolls owner, string queue, long first, bool hasNews, Action wake)
         : ILongPoll

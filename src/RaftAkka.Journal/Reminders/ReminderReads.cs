@@ -83,7 +83,8 @@ internal static class ReminderReads
         return id is null ? null : row.Reminder with { Writer = Encoding.UTF8.GetString(id) };
     }
 
-    private sealed class ReminderPage(IStateReader view)
+    /// <summary>Collects reminders with their writers, and counts their bytes.</summary>
+    public sealed class ReminderPage(IStateReader view)
     {
         public List<StoredReminder> Reminders { get; } = [];
 

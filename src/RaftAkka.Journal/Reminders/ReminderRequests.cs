@@ -67,7 +67,7 @@ internal sealed record ListMessages(
     ReadOnlyMemory<byte> From = default) : JournalQuery<MessagePage>;
 
 /// <summary>
-/// Reads a page of a queue's reminders that have been claimed once, in the order of their next attempts.
+/// Reads a page of a queue's reminders with one open claim, in the order of their next attempts.
 /// </summary>
 /// <param name="Queue">The queue's name.</param>
 /// <param name="Since">The earliest time of a next attempt.</param>

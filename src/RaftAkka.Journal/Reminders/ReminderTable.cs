@@ -6,26 +6,6 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>
-/// The reminders of one named actor or shard type, in the order in which they can be claimed.
-/// </summary>
-internal sealed class ReminderQueue(string name)
-{
-    public static readonly (long Time, long Serial) Empty = (long.MaxValue, 0);
-
-    public string Name => name;
-
-    public long Count { get; set; }
-
-    /// <summary>Each place in the order gets the next number, which orders those of one time.</summary>
-    public long LastSerial { get; set; }
-
-    /// <summary>
-    /// No reminder lies before it. The engine skips deleted keys slowly, so claims begin here.
-    /// </summary>
-    public (long Time, long Serial) First { get; set; } = Empty;
-}
-
 /// <summary>A reminder in the state.</summary>
 /// <param name="Reminder">The reminder, without the name of its writer.</param>
 /// <param name="Serial">Its number in the queue.</param>
@@ -33,7 +13,7 @@ internal sealed class ReminderQueue(string name)
 internal sealed record ReminderRow(StoredReminder Reminder, long Serial, long Writer);
 
 /// <summary>
-/// Stores the reminders with their indexes: see <see cref="Keys"/>. Nothing stays in memory between commands.
+/// Stores the reminders with their indexes: see <see cref="Keys"/>. Only the pauses stay in memory.
 /// </summary>
 internal sealed class ReminderTable(IStateWriter state, Counters counters, ReminderPolls polls)
 {
@@ -41,18 +21,10 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
     private readonly Dictionary<string, (ReminderQueue Queue, long Before)> _open =
         new(StringComparer.Ordinal);
 
-    public static ReminderQueue? FindQueue(IStateReader view, string name)
-    {
-        if (view.Find(QueueKey(name)) is not { } stored) return null;
+    public Pauses Pauses { get; private set; } = Pauses.ReadFrom(state);
 
-        var fields = new Unpacker(stored);
-        return new ReminderQueue(name)
-        {
-            Count = fields.Number(),
-            LastSerial = fields.Number(),
-            First = (fields.Number(), fields.Number()),
-        };
-    }
+    public static ReminderQueue? FindQueue(IStateReader view, string name) =>
+        view.Find(QueueKey(name)) is { } stored ? ReminderQueue.Decode(name, stored) : null;
 
     /// <summary>The queues whose names have a prefix.</summary>
     public static List<ReminderQueue> FindQueues(IStateReader view, ReadOnlySpan<byte> prefix)
@@ -79,6 +51,7 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         var (serial, writer) = (fields.Number(), fields.Number());
         var reminder = StoredReminder.OfName(name).WithBody(ref fields);
         if (fields.HasMore) reminder = reminder with { Trace = fields.Bytes().ToArray() };
+        if (fields.HasMore) reminder = reminder with { Status = MessageStatus.Read(ref fields) };
         return new ReminderRow(reminder, serial, writer);
     }
 
@@ -107,7 +80,9 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         if (place.CompareTo(queue.First) < 0) queue.First = place;
         using var value = new Packer();
         reminder.WriteBody(value.Number(queue.LastSerial).Number(writer));
-        if (reminder.Trace is not []) value.Bytes(reminder.Trace);
+        if (reminder.Trace is not [] || reminder.Status is not null) value.Bytes(reminder.Trace);
+        reminder.Status?.WriteTo(value);
+        StatusIndex.Replace(state, queue, name, old?.Reminder.Status, reminder.Status);
         state.Put(KeyOf(name), value.Written);
         state.Put(DueKey(queue.Name, place), name);
     }
@@ -118,7 +93,14 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         state.Delete(KeyOf(name));
         state.Delete(DueKey(queue.Name, (old.Reminder.Next, old.Serial)));
         if (old.Writer > 0) state.Delete(WriterKey(old.Writer, name));
+        StatusIndex.Replace(state, queue, name, old.Reminder.Status, next: null);
         if (--queue.Count == 0) queue.First = ReminderQueue.Empty;
+    }
+
+    public void SetPauses(Pauses pauses)
+    {
+        (Pauses = pauses).WriteTo(state);
+        polls.OnOpened(state);
     }
 
     /// <summary>Deletes reminders that the writes of an id have scheduled.</summary>
@@ -144,10 +126,10 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         using var value = new Packer();
         foreach (var (queue, before) in _open.Values)
         {
-            value.Clear().Number(queue.Count).Number(queue.LastSerial);
-            state.Put(
-                QueueKey(queue.Name), value.Number(queue.First.Time).Number(queue.First.Serial).Written);
-            if (queue.First.Time != before) polls.OnChanged(queue.Name, queue.First.Time);
+            queue.CallClaimForLanes();
+            state.Put(QueueKey(queue.Name), queue.WriteTo(value.Clear()).Written);
+            if (queue.First.Time != before && !Pauses.Covers(queue.Name))
+                polls.OnChanged(queue.Name, queue.First.Time);
         }
 
         _open.Clear();

@@ -11,6 +11,9 @@ namespace RaftAkka.Persistence.Reminders;
 /// <param name="Key">Tells the reminders of one recipient apart.</param>
 internal sealed record StoredReminder(string Recipient, string Key)
 {
+    // The flags after the names. Release 0.8.0 refuses the second one.
+    private const int HasWriter = 1, HasStatus = 2;
+
     /// <summary>The last time that a <see cref="DateTime"/> holds. Sums of two do not overflow.</summary>
     public static readonly long TicksMax = DateTime.MaxValue.Ticks;
 
@@ -43,6 +46,12 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// </summary>
     public byte[] Trace { get; init; } = [];
 
+    /// <summary>Null while it has only been claimed, and always before feature level 7.</summary>
+    public MessageStatus? Status { get; init; }
+
+    /// <summary>The number of its claims since the last outcome of a run.</summary>
+    public int OpenClaims => Attempts - (Status?.SettledClaims ?? 0);
+
     /// <summary>The recipient without an entity's id. Its nodes claim the reminders of that name.</summary>
     public string Queue => Recipient.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
         ? Recipient[..(slash + 1)]
@@ -57,12 +66,19 @@ internal sealed record StoredReminder(string Recipient, string Key)
         return new(Encoding.UTF8.GetString(name[..end]), Encoding.UTF8.GetString(name[(end + 1)..]));
     }
 
-    public static StoredReminder Read(ref Unpacker fields) => new StoredReminder(
-        Text(ref fields, JournalLimits.ReminderNameBytesMax),
-        Text(ref fields, JournalLimits.ReminderNameBytesMax))
+    /// <param name="fields">The bytes.</param>
+    /// <param name="mayHaveStatus">Only answers and imports have one.</param>
+    public static StoredReminder Read(ref Unpacker fields, bool mayHaveStatus = true)
     {
-        Writer = fields.Number(1) == 0 ? null : Text(ref fields, JournalLimits.IdBytesMax),
-    }.WithBody(ref fields);
+        var recipient = Text(ref fields, JournalLimits.ReminderNameBytesMax);
+        var key = Text(ref fields, JournalLimits.ReminderNameBytesMax);
+        var flags = fields.Number(mayHaveStatus ? HasWriter | HasStatus : HasWriter);
+        return new StoredReminder(recipient, key)
+        {
+            Writer = (flags & HasWriter) == 0 ? null : Text(ref fields, JournalLimits.IdBytesMax),
+            Status = (flags & HasStatus) == 0 ? null : MessageStatus.Read(ref fields),
+        }.WithBody(ref fields);
+    }
 
     public static List<StoredReminder> ReadAll(ReadOnlySpan<byte> bytes)
     {
@@ -85,15 +101,18 @@ internal sealed record StoredReminder(string Recipient, string Key)
     public Packer WriteTo(Packer fields)
     {
         fields.Text(Recipient).Text(Key);
-        return WriteBody(Writer is null ? fields.Number(0) : fields.Number(1).Text(Writer));
+        fields.Number((Writer is null ? 0 : HasWriter) | (Status is null ? 0 : HasStatus));
+        if (Writer is not null) fields.Text(Writer);
+        Status?.WriteTo(fields);
+        return WriteBody(fields);
     }
 
-    /// <summary>Writes all but the names, which the state has elsewhere.</summary>
+    /// <summary>Writes all but the names and the status, which the state has elsewhere.</summary>
     public Packer WriteBody(Packer fields) => fields
         .Number(Token).Number(Due).Number(Interval).Number(Attempts).Number(Claimed).Number(Next)
         .Bytes(Message);
 
-    private static string Text(ref Unpacker fields, int bytesMax) =>
+    public static string Text(ref Unpacker fields, int bytesMax) =>
         fields.Bytes(bytesMax) is var bytes && Utf8.IsValid(bytes)
             ? Encoding.UTF8.GetString(bytes)
             : throw new InvalidDataException("a name in a reminder is no valid UTF-8");

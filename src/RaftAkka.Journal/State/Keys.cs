@@ -19,13 +19,14 @@ namespace RaftAkka.Persistence.State;
 /// I id                the id's number, and what is left of deleted events (IdRecord)
 /// K number command    nothing: the id has the events of the command with that id (CommandIdTable)
 /// L offset            the id of the command whose last event that is
+/// M ...               failing, parked, paced and paused messages          (StatusIndex)
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
 /// Pp name             a projection                                        (ProjectionRecord)
 /// Ps length name length id sequence  an event that it has skipped         (SkipDetails)
 /// Pt length name key  one of its totals                                   (Amounts)
-/// Q queue             its reminders' count, last serial and first place   (ReminderTable)
-/// R name              a reminder's serial, writer's number, body, trace   (StoredReminder)
+/// Q queue             its counts, last serial, first place and lanes      (ReminderQueue)
+/// R name              a reminder's serial, writer, body, trace and status (StoredReminder)
 /// S number sequence   a snapshot                                          (SnapshotHeader)
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id

@@ -118,6 +118,8 @@ public sealed class JournalMachine :
             // An actor needs a snapshot before it can delete its events.
             StoreSnapshot => new(command.Length, MayUseSpare: true),
             ChangeCatalog => new(command.Length, MayUseSpare: true),
+            ChangeMessages { Edits: var all } when MessageEdit.ReadAll(all.Span).Exists(HasError) =>
+                new(command.Length, MayUseSpare: true),
             StageChunk chunk => new(Math.Max(command.Length, chunk.RemainingBytes), MayUseSpare: true),
 
             AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
@@ -225,6 +227,8 @@ public sealed class JournalMachine :
             return false;   // An exception here would stop the server. On a view, only the query fails.
         }
     }
+
+    private static bool HasError(MessageEdit edit) => edit.Error is not "";
 
     // A command's id is stored twice.
     private static int GrowthOfWrite(WriteEvents write) =>

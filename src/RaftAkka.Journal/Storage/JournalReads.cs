@@ -37,8 +37,10 @@ internal static class JournalReads
             ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, end)),
             ReadUseOfHeaders => [Counters.Read(view).MayHaveHeaders ? (byte)1 : (byte)0],
             ReadCatalog query => CatalogFrames.Encode(CatalogTable.Read(query, view, end.LastOffset)),
-            ReadMessages query => DecisionAnswers.Encode(
-                ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view)),
+            ReadMessages query => DecisionAnswers.Encode(StatusReads.MarkIfPaused(
+                ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view), view)),
+            ListTroubled query => AnswerCodec.Encode(StatusReads.List(query, view)),
+            ReadDeliveries query => StatusReads.Read(query, view).Encode(),
             ExportKeys query => DecisionAnswers.Encode(KeyCopies.Read(query, view, items)),
             FindSnapshot query => AnswerCodec.Encode(SnapshotReads.Find(query, view, end.LastOffset, items)),
             ReadChunk query => SnapshotReads.Chunk(query, view),

@@ -28,6 +28,8 @@ internal sealed class JournalState
     private readonly ImportCommands _import;
     private readonly ReminderTable _reminderTable;
     private readonly ReminderCommands _reminders;
+    private readonly MessageCommands _messages;
+    private readonly PauseCommands _pauses;
     private readonly ProjectionCommands _projections;
     private readonly KeptEvents _kept;
     private readonly ViewCommands _views;
@@ -51,12 +53,14 @@ internal sealed class JournalState
         _losses = new Losses(state, Counters, ids, _events);
         _snapshots = new SnapshotCommands(state, Counters, ids);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
-        _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events);
+        _messages = new MessageCommands(state, _reminderTable);
+        _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
         _decisions = new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders);
         _keyCopies = new KeyCopies(ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
         _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
+        _pauses = new PauseCommands(state, _reminderTable, ProjectionTable, _projections);
         var holds = Holds = new HoldTable(state);
         var notices = new EraseNotices(state, holds);
         _kept = new KeptEvents(state, holds);
@@ -126,8 +130,9 @@ internal sealed class JournalState
             WriteEvents or ChangeReminders or ClaimReminders or ViewCommand when _importLock.IsHeld =>
                 new ImportUnfinished(),
             ProjectionCommand when _importLock.IsHeld => new UnknownProjection(),
-            StoreDecisions when _importLock.IsHeld => new ImportUnfinished(),
-            ImportReminders or ImportKeys when !_importLock.IsHeld => new NotImporting(),
+            StoreDecisions or ChangeMessages or PauseDeliveries when _importLock.IsHeld =>
+                new ImportUnfinished(),
+            ImportReminders or ImportKeys or ImportPauses when !_importLock.IsHeld => new NotImporting(),
             _ => null,
         };
     }
@@ -145,6 +150,10 @@ internal sealed class JournalState
         RemoveSnapshots remove => _snapshots.Delete(remove),
         ChangeReminders change => _reminders.Change(change.Edits.Span, now),
         ClaimReminders claim => _reminders.Claim(claim, now),
+        ChangeMessages change => _messages.Change(change, now),
+        PauseDeliveries pause => _pauses.Apply(pause, now),
+        ImportPauses import => _pauses.Import(import),
+        RegisterProjection register => _pauses.Register(register, now),
         ProjectionCommand ofProjection => _projections.Apply(ofProjection, now),
         ViewCommand ofView => _views.Apply(ofView, now),
         EraseId erase => _erasures.Erase(erase),

@@ -35,6 +35,7 @@ internal static class AnswerCodec
             JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
             JournalQuery<MessagePage> => DecodeMessages(bytes),
             JournalQuery<OverdueList> => OverdueList.Decode(bytes.Span),
+            ReadDeliveries => Deliveries.Decode(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
             PollErases => DecodeEraseNews(bytes.Span),
             ReadView => DecodeViewPage(bytes),

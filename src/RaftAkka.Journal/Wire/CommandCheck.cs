@@ -33,6 +33,7 @@ internal static class CommandCheck
         if (command is WriteEvents { CommandId: { } commandId }) CommandIdText.Check(commandId.Span);
         if (command is StoreDecisions decided) DecisionFrames.Check(decided);
         if (command is ChangeCatalog change) CatalogEntry.ReadAll(change.Entries);
+        if (command is ChangeMessages messages) MessageEdit.ReadAll(messages.Edits.Span);
         if (command is ImportKeys keys) KeyGroup.ReadAll(keys.Groups.Span);
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);
@@ -53,6 +54,7 @@ internal static class CommandCheck
         StoreLargeDecision => RepeatedHeaders.PackedBytesMax,
         WriteEvents or ImportProjections or StoreDecisions or ImportKeys or ChangeCatalog =>
             JournalLimits.WriteBytesMax,
+        ChangeMessages or ImportPauses => JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
         ImportEvents or ImportViews or StoreOffset =>
             JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
@@ -137,7 +139,8 @@ internal static class CommandCheck
         var edits = ReminderEdit.ReadAll(bytes);
         foreach (var edit in edits)
             if ((edit.Action == ReminderAction.Import) != (command is ImportReminders)
-                || (edit.KeepsExisting && level < 2))
+                || (edit.KeepsExisting && level < 2)
+                || (edit.Reminder.Status is not null && level < RequestFrame.LevelOfCatalog))
                 throw new InvalidDataException($"the action {edit.Action} does not fit the request");
         return edits.Count;
     }

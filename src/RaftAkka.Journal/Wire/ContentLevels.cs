@@ -7,7 +7,9 @@ namespace RaftAkka.Persistence.Wire;
 internal static class ContentLevels
 {
     public static byte OfEdits(ReadOnlySpan<byte> edits) =>
-        LevelIf(ReminderEdit.ReadAll(edits).Exists(edit => edit.KeepsExisting));
+        ReminderEdit.ReadAll(edits) is var all && all.Exists(edit => edit.Reminder.Status is not null)
+            ? RequestFrame.LevelOfCatalog
+            : LevelIf(all.Exists(edit => edit.KeepsExisting));
 
     public static byte OfEffects(IReadOnlyList<ProjectionEffect> effects) =>
         LevelIf(effects.Any(effect => effect is EditReminders));

@@ -73,6 +73,7 @@ internal static class ReplyCodec
         {
             (ReplyCode.Done, StageChunk) => new ChunkStaged(Upload: frame.N1),
             (ReplyCode.Done, ChangeReminders or ImportReminders) => new RemindersChanged(Found: frame.N2),
+            (ReplyCode.Done, ChangeMessages) => new RemindersChanged(Found: frame.N2),
             (ReplyCode.Done, ClaimReminders) =>
                 new RemindersClaimed(First: frame.N1, LeaderTime: frame.N2, PositionCodec.Decode(data.Span)),
             (ReplyCode.Done, ClaimSlices) => new SlicesClaimed(After: frame.N1, FollowsLoss: frame.N2 > 0),
@@ -90,7 +91,8 @@ internal static class ReplyCodec
             (ReplyCode.Conflict, ChangeReminders or ClaimReminders or ViewCommand) => new ImportUnfinished(),
             (ReplyCode.Conflict, StoreDecisions) => new WriterConflict(Highest: frame.N1),
             (ReplyCode.Conflict, ChangeCatalog) => new CatalogChanged(),
-            (ReplyCode.Conflict, ImportKeys) => new NotImporting(),
+            (ReplyCode.Conflict, ChangeMessages or PauseDeliveries) => new ImportUnfinished(),
+            (ReplyCode.Conflict, ImportKeys or ImportPauses) => new NotImporting(),
             (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
             (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),
             (ReplyCode.Conflict, StoreOffset or ResetProjection) => new UnknownOffset(),

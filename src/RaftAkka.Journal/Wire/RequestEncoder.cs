@@ -16,7 +16,7 @@ internal static class RequestEncoder
     public static byte[] Encode(this JournalRequest request) =>
         (OfEvents(request) ?? OfSnapshots(request) ?? OfReminders(request) ?? OfProjections(request)
             ?? OfCopying(request) ?? ViewFrames.Encode(request) ?? DecisionFrames.Encode(request)
-            ?? CatalogFrames.Encode(request)
+            ?? CatalogFrames.Encode(request) ?? MessageFrames.Encode(request)
             ?? throw new ArgumentException($"{request.GetType().Name} has no bytes.", nameof(request)))
         .Encode();
 
@@ -225,7 +225,7 @@ internal static class RequestEncoder
             CommandIds = import.CommandIds,
             Data = import.Items,
         },
-        ImportReminders import => OfAll(FrameKind.ChangeReminders) with { Edits = import.Edits },
+        ImportReminders import => WithEdits(OfAll(FrameKind.ChangeReminders), import.Edits),
         ImportProjections import => OfAll(FrameKind.ImportProjections) with { Data = import.Pairs.Bytes },
         EndImport end => OfAll(FrameKind.EndImport) with { N1 = end.LastOffset },
         ReadImported imported => OfRead(imported.Read) with { Kind = FrameKind.ReadImported },

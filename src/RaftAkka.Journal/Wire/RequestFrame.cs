@@ -82,6 +82,12 @@ internal enum FrameKind
     ChangeCatalog = 115,
     ReadCatalog = 116,
 
+    ChangeMessages = 118,
+    PauseDeliveries = 119,
+    ImportPauses = 120,
+    ListTroubled = 121,
+    ReadDeliveries = 122,
+
     SkipViewEvent = 124,
     ListSkips = 125,
     StoreLargeDecision = 126,
@@ -182,7 +188,8 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
         var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds
             || (level, kind) is (LevelOfHeaders, FrameKind.StoreDecisions)
-            || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews);
+            || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews)
+            || (level, kind, source) is (LevelOfCatalog, FrameKind.ChangeReminders, Source.All);
 
         // Later clients recognize a server that lacks a query by these words, too.
         if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)

@@ -51,6 +51,22 @@ internal static class ReminderCalls
         }
     }
 
+    /// <summary>Asks about the status of messages, which a leader of 0.8.0 does not keep.</summary>
+    /// <returns>Null if the leader lacks the query, or if an import is unfinished.</returns>
+    public static async Task<TAnswer?> QueryIfKnownAsync<TAnswer>(
+        this JournalClient client, JournalQuery<TAnswer> query, CancellationToken token)
+        where TAnswer : class
+    {
+        try
+        {
+            return await client.QueryAsync(query, token).ConfigureAwait(false);
+        }
+        catch (QueryFailedException e) when (e.IsFinal)
+        {
+            return null;
+        }
+    }
+
     private static async Task<MessagePage> ReadMessagePageAsync(
         JournalClient client, ListMessages query, CancellationToken token)
     {

@@ -66,6 +66,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
                     $"version {header.Version} of the format has no "
                     + (record.HasHeaders() ? "headers"
                         : record is RawCatalogEntry ? "catalog"
+                        : record is RawPauses or RawReminder ? "status of messages"
                         : record is RawAggregate ? "aggregates" : "command ids"));
 
             yield return record;
@@ -129,7 +130,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     private static int VersionFor(RawRecord record) => record switch
     {
-        RawCatalogEntry => VersionWithCatalog,
+        RawCatalogEntry or RawPauses or RawReminder { Status: not null } => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,
         RawEvent { CommandId: not null } => VersionWithIds,

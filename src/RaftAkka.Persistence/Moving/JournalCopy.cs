@@ -146,7 +146,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                 RawCatalogEntry entry => entry is { Revision: >= 0, Offset: >= 0 },
                 RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,
                 _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 }
-                    or RawReminder or RawProjection or RawView,
+                    or RawReminder or RawProjection or RawView or RawPauses,
             };
             if (!isValid)
                 throw new InvalidDataException(

@@ -7,6 +7,7 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Moving;
@@ -48,6 +49,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
         var reminders = client.ListRemindersAsync([], long.MaxValue, default, isImport);
         foreach (var reminder in reminders.ToBlockingEnumerable()) yield return RawReminder.Of(reminder);
+        if (Wait(client.QueryIfKnownAsync(new ReadDeliveries(), default)) is { Pauses.IsEmpty: false } paused)
+            yield return RawPauses.Of(paused.Pauses);
 
         for (var pairs = ProjectionsAfter([]); pairs is [.., var last]; pairs = ProjectionsAfter(last.Key))
             foreach (var (key, value) in pairs) yield return new RawProjection(key, value);
@@ -75,7 +78,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         {
             Encode(record);
             _getsHeaders |= record.HasHeaders();
-            _getsCatalog |= record is RawCatalogEntry;
+            _getsCatalog |= record is RawCatalogEntry or RawPauses or RawReminder { Status: not null };
             return record;
         }
         catch (Exception e) when (e is ArgumentException or InvalidDataException)
@@ -107,6 +110,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
                 saves.Add(SnapshotCalls.SaveBytesAsync(
                     client, new(snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Timestamp), encoded,
                     default));
+            else if (record is RawPauses pauses) Execute(new ImportPauses(pauses.ToPauses()));
             else BufferOf(record).Raw(encoded);
             if (record is RawEvent { CommandId: { } commandId } stored)
                 commandIds.Number(stored.Offset).Text(commandId);
@@ -163,6 +167,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     private static byte[] Encode(RawRecord record)
     {
         if (record is RawReminder reminder) return reminder.ToEdit();
+        if (record is RawPauses pauses) return pauses.ToPauses().Encode();
 
         using Packer item = new(), tags = new(), content = new();
         var (limit, before) = (JournalLimits.WriteBytesMax, 0);

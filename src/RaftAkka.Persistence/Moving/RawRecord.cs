@@ -17,6 +17,7 @@ namespace RaftAkka.Persistence.Moving;
 [JsonDerivedType(typeof(RawGap), "gap"), JsonDerivedType(typeof(RawReminder), "reminder")]
 [JsonDerivedType(typeof(RawProjection), "projection"), JsonDerivedType(typeof(RawView), "view")]
 [JsonDerivedType(typeof(RawAggregate), "aggregate"), JsonDerivedType(typeof(RawCatalogEntry), "catalog")]
+[JsonDerivedType(typeof(RawPauses), "pauses")]
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.

@@ -16,16 +16,25 @@ internal sealed record RawReminder(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EventHeaders? Headers { get; init => field = value is { Count: > 0 } ? value : null; }
 
+    /// <summary>Null unless it fails or is parked.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RawStatus? Status { get; init; }
+
     public static RawReminder Of(StoredReminder stored)
     {
+        // A copy has no lanes, so a paced message queues again.
+        var next = stored.Status?.Step == LaneStep.Waiting ? stored.Due : stored.Next;
         var message = new Unpacker(MessageHeaders.Split(stored.Message, out var headers));
         return new(
             stored.Recipient, stored.Key, $"{stored.Token:x16}", Utc(stored.Due),
             stored.Interval == 0 ? null : new TimeSpan(stored.Interval), stored.Attempts,
-            stored.Claimed == 0 ? null : Utc(stored.Claimed), Utc(stored.Next), stored.Writer,
+            stored.Claimed == 0 ? null : Utc(stored.Claimed), Utc(next), stored.Writer,
             (int)message.SignedNumber(), message.Text(), message.Rest.ToArray())
         {
             Headers = HeaderCodec.Decode(headers),
+            Status = stored.Status is { IsTroubled: true } status
+                ? new(status.Failures, status.Error, Utc(status.ErrorTime), status.IsParked)
+                : null,
         };
     }
 
@@ -43,6 +52,9 @@ internal sealed record RawReminder(
             Claimed = LastAttempt?.Ticks ?? 0,
             Next = NextAttempt.Ticks,
             Writer = PersistenceId,
+            Status = Status is var (failures, error, time, isParked)
+                ? new() { Failures = failures, Error = error, ErrorTime = time.Ticks, IsParked = isParked }
+                : null,
             Message = MessageHeaders.Join(
                 HeaderCodec.Encode(Headers ?? EventHeaders.Empty),
                 message.Number(SerializerId).Text(Manifest).Raw(Payload).ToArray()),
@@ -59,4 +71,22 @@ internal sealed record RawReminder(
     private static string Escaped(string name) => System.Text.Json.JsonEncodedText.Encode(name).Value;
 
     private static DateTime Utc(long ticks) => new(ticks, DateTimeKind.Utc);
+}
+
+/// <summary>The failures of a message: see <see cref="MessageStatus"/>.</summary>
+internal sealed record RawStatus(int Failures, string Error, DateTime ErrorTime, bool IsParked);
+
+/// <summary>The paused deliveries: see <see cref="Pauses"/>.</summary>
+internal sealed record RawPauses(bool All, string[] Classes, string[] Projections) : RawRecord
+{
+    public static RawPauses Of(Pauses pauses) =>
+        new(pauses.IsAll, [.. pauses.Classes], [.. pauses.Projections]);
+
+    /// <exception cref="InvalidDataException">The journal cannot keep it as it is.</exception>
+    public Pauses ToPauses() =>
+        Classes.Concat(Projections).All(name => name is not null) && (All || Classes is not [])
+            ? Pauses.Decode(new Pauses(All, Classes, Projections).Encode())
+            : throw new InvalidDataException("It needs a pause, and texts as names. Correct it.");
+
+    public override string ToString() => "the paused deliveries";
 }

@@ -24,6 +24,7 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
     {
         if (record is RawSnapshot taken) return taken with { Timestamp = new(taken.Timestamp.Ticks) };
         if (record is RawCatalogEntry) return null;   // Only our own journal compares releases with it.
+        if (record is RawPauses) return null;   // SQL takes nothing that they hold back.
         if (record is RawGap gap)
             return dropsMetadata ? null : throw new InvalidDataException(
                 $"The journal has lost events after offset {gap.Survived} in a restore or forced recovery, "

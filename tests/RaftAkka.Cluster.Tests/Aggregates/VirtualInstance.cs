@@ -22,6 +22,8 @@ internal sealed class VirtualInstance : IDisposable
 {
     public const int LoadsMax = 8;
 
+    private static readonly ReminderSettings DefaultReminders = ReminderSettings.Read(Config.Empty);
+
     private readonly EventAdapters _adapters;
     private readonly ApplicationCode _code;
 
@@ -50,7 +52,7 @@ internal sealed class VirtualInstance : IDisposable
         AggregateType type, IRaftClient journal, TimeProvider clock, Random random,
         Func<bool>? isStopping = null, Func<bool>? isShortOfMemory = null,
         Func<ReminderChange, DueTime>? dueOf = null, ILoggingAdapter? log = null,
-        HeaderSource? headers = null)
+        HeaderSource? headers = null, ReminderSettings? reminders = null)
     {
         var scheduler = new WorkScheduler(
             clock, action => clock.CreateTimer(_ => action(), null, default, Timeout.InfiniteTimeSpan),
@@ -68,6 +70,7 @@ internal sealed class VirtualInstance : IDisposable
                 ReminderEdit.Encode(changes.Select(one => EditOf(one, type, random, dueOf))),
             IsStopping = isStopping ?? (() => false),
             Headers = headers,
+            Reminders = reminders ?? DefaultReminders,
         };
         return new EngineServices(type, instance) { Snapshots = { Interval = 3 } };
     }

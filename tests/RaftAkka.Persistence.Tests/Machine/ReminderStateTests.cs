@@ -138,7 +138,8 @@ public sealed class ReminderStateTests : IDisposable
         JournalRequest[] permitted =
         [
             Change(own), With(WriteOf("order-1", 0, (1, 0, [])), own), Claim("orders/", Start),
-            new ListReminders(Name("orders/1"), 1),
+            new ListReminders(Name("orders/1"), 1), Edit(MessageAction.Park, own),
+            new PauseDeliveries(Name("orders"), IsPaused: true), new ListTroubled(Name("orders/")),
         ];
         JournalRequest[] denied =
         [
@@ -146,6 +147,8 @@ public sealed class ReminderStateTests : IDisposable
             With(WriteOf("order-1", 0, (1, 0, [])), own, foreign),
             With(WriteOf("bill-1", 0, (1, 0, [])), own), new ListReminders(default, 1),
             new ImportReminders(ReminderEdit.Encode([own with { Action = ReminderAction.Import }])),
+            Edit(MessageAction.Park, own, foreign), new PauseDeliveries(default, IsPaused: true),
+            new ListTroubled(default), new ReadDeliveries(), new ImportPauses(Pauses.None),
         ];
 
         Assert.All(permitted, request => Assert.True(IsWithin(request)));
@@ -164,6 +167,8 @@ public sealed class ReminderStateTests : IDisposable
         [
             With(WriteOf("id", 0, (1, 0, [])), Due("a", "k", Start)), Claim("a", Start),
             Change(new(ReminderAction.Schedule, last, end), new(ReminderAction.Acknowledge, last)),
+            Change(Due("b", "k", Start)),
+            .. Enum.GetValues<MessageAction>().Select(action => Edit(action, Due("b", "k", Start))),
         ];
 
         foreach (var bytes in commands.Select(command => command.Encode()).SelectMany(
@@ -172,6 +177,7 @@ public sealed class ReminderStateTests : IDisposable
 
         var count = (await ListAsync()).Select(RawReminder.Of).ToList().Count;
         Assert.Equal((count, count), (Keys('D'), Keys('R')));
+        Assert.Empty(_journal.BrokenInvariants());
 
         int Keys(char kind) => _journal.KindsOfKeys().Count(letter => letter == kind);
     }
@@ -182,6 +188,15 @@ public sealed class ReminderStateTests : IDisposable
         new(ReminderAction.ScheduleKnown, new(recipient, key) { Due = due.UtcTicks, Message = [1, 0, 65] });
 
     internal static ChangeReminders Change(params ReminderEdit[] edits) => new(ReminderEdit.Encode(edits));
+
+    internal static ChangeMessages Edit(MessageAction action, params ReminderEdit[] stored) => new(
+        MessageEdit.Encode(stored.Select(one => new MessageEdit(action, one.Reminder)
+        {
+            Count = 1,
+            Error = "No van.",
+            Pace = new("lane", Concurrent: 1, Interval: 1),
+        })),
+        NodeTime: StoredReminder.TicksMax);
 
     internal static WriteWithReminders With(WriteEvents write, params ReminderEdit[] edits) =>
         new(write.Id, write.Known, write.Events, ReminderEdit.Encode(edits));

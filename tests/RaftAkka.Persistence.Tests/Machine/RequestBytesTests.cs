@@ -28,6 +28,16 @@ public sealed class RequestBytesTests
     private static readonly ClaimReminders Claim =
         new(N, NodeTime: 4, CountMax: 3, MinBackoff: 1, MaxBackoff: 2);
 
+    private static readonly MessageEdit Beginning =
+        new(MessageAction.Begin, new("r", "k") { Token = 1, Due = 2 })
+        {
+            Run = 3,
+            Count = 2,
+            Delay = 4,
+            Error = "e",
+            Pace = new("l", Concurrent: 5, Interval: 6),
+        };
+
     private static readonly CopyReport Report = new(Place: "p", Selection: Data)
     {
         Time = 2,
@@ -152,6 +162,13 @@ public sealed class RequestBytesTests
         (new ChangeCatalog(CatalogEntry.Encode([new("n", Data) { Revision = 2, Offset = 3 }]))
             { IsImport = true, Clears = true }, "4A08 7300 00 0000010100 016E 01DD 0203"),
         (new ReadCatalog(After: N), "4A08 7400 016E 0000000000"),
+
+        (new ChangeMessages(MessageEdit.Encode([Beginning]), NodeTime: 1) { IgnoresLeaderClock = true },
+            "4A08 7600 00 0101000000 01 0172 016B 0102 030204 0165 01 016C0506"),
+        (new PauseDeliveries(N, IsPaused: true), "4A08 7700 016E 0100000000"),
+        (new ImportPauses(new(IsAll: true, ["c"], ["p"])), "4A08 7800 00 0000000000 01 010163 010170"),
+        (new ListTroubled(N, After: Data), "4A08 7900 016E 0000000000 DD"),
+        (new ReadDeliveries(N), "4A08 7A00 016E 0000000000"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.

@@ -41,6 +41,8 @@ internal sealed class AggregateShard(EngineServices services)
     private NoticeBacklog.Wake PostWake =>
         field ??= (id, prefix, permit) => services.Scheduler.Post(() => OnPermit(id, prefix, permit));
 
+    private Action<string, DueSender> NotifyAgain => field ??= Notify;
+
     /// <param name="request">One attempt.</param>
     /// <param name="reply">Is called under the shard's lock, so it must return at once.</param>
     public void Receive(AggregateRequest request, Action<AggregateReply> reply)
@@ -54,20 +56,7 @@ internal sealed class AggregateShard(EngineServices services)
         }
     }
 
-    public void Receive(DueNotice notice)
-    {
-        var (id, sender) = (notice.Id, DueSender.Of(notice, services.Scheduler.Now));
-        lock (_gate)
-        {
-            if (_drained is not null) return;
-
-            if (_waiting.Remove((id, sender.Prefix), out var earlier)) sender = earlier.Join(sender);
-            if (_busy.TryGetValue(id, out var busy))
-                busy.Commands.Add(sender);
-            else if (earlier is not null || services.Backlog.TryAdd(QueueOf(id, sender), id, PostWake))
-                _waiting[(id, sender.Prefix)] = sender;
-        }
-    }
+    public void Receive(DueNotice notice) => Notify(notice.Id, DueSender.Of(notice, services.Scheduler.Now));
 
     /// <summary>
     /// Whether the message of a notice has failed, and will not run before its next notice.
@@ -76,7 +65,8 @@ internal sealed class AggregateShard(EngineServices services)
     {
         var prefix = MessageKeys.PrefixOf(message.Key);
         lock (_gate)
-            return services.Attempts.HasFailed(message.Token, message.Due)
+            return services.Attempts.AwaitsRetry(new(message.Token, message.Due))
+                && services.Reports.Of(message.Id).IsCompleted
                 && !_waiting.ContainsKey((message.Id, prefix))
                 && _busy.GetValueOrDefault(message.Id)?.HasSender(prefix) != true;
     }
@@ -134,6 +124,20 @@ internal sealed class AggregateShard(EngineServices services)
         }
     }
 
+    private void Notify(string id, DueSender sender)
+    {
+        lock (_gate)
+        {
+            if (_drained is not null) return;
+
+            if (_waiting.Remove((id, sender.Prefix), out var earlier)) sender = earlier.Join(sender);
+            if (_busy.TryGetValue(id, out var busy))
+                busy.Commands.Add(sender);
+            else if (earlier is not null || services.Backlog.TryAdd(QueueOf(id, sender), id, PostWake))
+                _waiting[(id, sender.Prefix)] = sender;
+        }
+    }
+
     private NoticeBacklog.QueueKey QueueOf(string id, DueSender sender) =>
         new(sender.Prefix, NeedsLoad: !_young.ContainsKey(id) && !_old.ContainsKey(id));
 
@@ -172,7 +176,8 @@ internal sealed class AggregateShard(EngineServices services)
         private CommandLoop? _commands;
         private QueryLoop? _queries;
 
-        public CommandLoop Commands => _commands ??= new(cache, services, shard._gate, OnLoopIdle);
+        public CommandLoop Commands =>
+            _commands ??= new(cache, services, shard._gate, OnLoopIdle, shard.NotifyAgain);
 
         public IEnumerable<RoundLoop> Loops => new RoundLoop?[] { _commands, _queries }.OfType<RoundLoop>();
 

@@ -1,7 +1,8 @@
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>Decides the commands and messages of one aggregate. The two take turns.</summary>
-internal sealed class CommandLoop(StateCache cache, EngineServices services, Lock gate, Action onIdle)
+internal sealed class CommandLoop(
+    StateCache cache, EngineServices services, Lock gate, Action onIdle, Action<string, DueSender> notify)
     : RoundLoop(cache, services, gate, onIdle)
 {
     private SenderQueue? _senders;
@@ -34,7 +35,7 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
         // After an asynchronous handler, the next probably is one, too. More messages would be read in vain.
         var countMax = _wasAsync ? 1 : Math.Min(decider.RoundMax, MessageRound.MessagesMax);
         var senders = _senders!.Take(Math.Min(countMax, MessageRound.SendersMax));
-        var round = _messages = new MessageRound(Cache, senders, Services);
+        var round = _messages = new MessageRound(Cache, senders, Services, notify);
         return () => round.RunAsync(decider, countMax, Permit);
     }
 
@@ -43,12 +44,14 @@ internal sealed class CommandLoop(StateCache cache, EngineServices services, Loc
         if (_messages is null) return;
 
         _messages.Settle(_senders!, outcomes);
-        (_wasAsync, _messages) = (_messages.IsAsync, null);
+        (_wasAsync, _messages) = (_messages.IsSingle, null);
     }
+
+    protected override void OnStopped() => _messages?.Stop();
 
     // The messages before a hanging one must be stored without it, or the same round would hang again.
     protected override void OnAbandoned(Progress next) => _decider = new Decider(Cache, next, Services)
     {
-        SingleRounds = _messages is { IsAsync: false } ? MessageRound.MessagesMax : 0,
+        SingleRounds = _messages is { IsSingle: false } ? MessageRound.MessagesMax : 0,
     };
 }

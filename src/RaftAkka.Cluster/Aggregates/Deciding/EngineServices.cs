@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
@@ -21,6 +22,8 @@ internal sealed record InstanceServices(
 
     public RequestBudget Followers { get; } = new(RequestBudget.FollowersMax);
 
+    public SoloGate Solos { get; } = new(Scheduler);
+
     /// <summary>Null without real threads.</summary>
     public FloodControl? Floods { get; init; }
 
@@ -33,6 +36,12 @@ internal sealed record InstanceServices(
 
     /// <summary>The time of handlers and reminders, which the test kit can set.</summary>
     public required Func<DateTimeOffset> Now { get; init; }
+
+    /// <summary>Whether the test kit sets that time. Messages then have neither limits nor jitter.</summary>
+    public Func<bool> HasTestClock { get; init; } = static () => false;
+
+    /// <summary>Has the back-off of failed messages.</summary>
+    public ReminderSettings Reminders { get => field ??= ReminderSettings.Read(Config.Empty); init; }
 
     public required Func<IEnumerable<ReminderChange>, byte[]> EncodeReminders { get; init; }
 
@@ -51,6 +60,7 @@ internal sealed class EngineServices
         Warnings = new Warnings(instance.Log, Scheduler);
         Metrics = new AggregateMetrics(instance.SystemName, type.Name);
         FailingMessages = new FailingMessages(Journal);
+        Reports = new MessageReports(instance, Attempts);
         var code = instance.Code.IdOf(type, instance.Log);
         Storing = new(type, code, Journal, instance.Events, Scheduler, Warnings);
         Snapshots = new SnapshotWriter(Storing);
@@ -69,6 +79,8 @@ internal sealed class EngineServices
 
     public MessageAttempts Attempts { get; } = new();
 
+    public MessageReports Reports { get; }
+
     public NoticeBacklog Backlog { get; } = new();
 
     public StoringServices Storing { get; }
@@ -80,6 +92,10 @@ internal sealed class EngineServices
     public JournalClient Journal => Instance.Journal;
 
     public WorkScheduler Scheduler => Instance.Scheduler;
+
+    /// <summary>The limit of a type of messages; null without one.</summary>
+    public Pace? PaceOf(Type message) =>
+        Type.Options.Paces.GetValueOrDefault(message) is { } pace && !Instance.HasTestClock() ? pace : null;
 
     /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
     public void WarnOfFailedRead(string id, Exception failure)

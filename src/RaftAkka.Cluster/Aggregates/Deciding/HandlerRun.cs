@@ -62,7 +62,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         }
         catch (Exception e)
         {
-            span?.Fail(e);
+            if (e is not RetryAfterException || work is not PendingMessage) span?.Fail(e);
             if (_hasErasedSender) WarnOfLostDecision();
             return new Proposal(FailureOf(e, input), state);
         }
@@ -127,7 +127,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
         return new(id, version, message.PassedDue is { } due && due > now ? due : now, this, _limit.Token)
         {
-            Attempt = services.Attempts.OnRun(message.Stored.Token, message.Stored.Due),
+            Attempt = message.OnRun(services.Attempts),
         };
     }
 

@@ -1,50 +1,50 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// Remembers how often this instance has run each pending message, and whether it has failed. The journal
-/// only counts claims, and it claims a message again while that waits behind others. Thread-safe.
+/// Remembers the pending messages that wait for a retry after a run at this instance. It also counts their
+/// failures until the journal has them, which takes long only before feature level 7. Thread-safe.
 /// </summary>
 internal sealed class MessageAttempts
 {
     /// <summary>
     /// A message that is canceled, or handled elsewhere, is never removed here. So the entries that are not
-    /// among the last so many may be forgotten. Such a message counts from 1 again, and may run early once.
+    /// among the last so many may be forgotten.
     /// </summary>
     public const int RememberedMin = 250_000;
 
     private readonly Lock _gate = new();
-    private Dictionary<(long Token, long Due), History> _young = [];
-    private Dictionary<(long Token, long Due), History> _old = [];
+    private Dictionary<MessageId, int> _young = [];
+    private Dictionary<MessageId, int> _old = [];
 
-    /// <returns>The number of this run, from 1 on.</returns>
-    public int OnRun(long token, long due) =>
-        Update((token, due), static history => history with { Runs = history.Runs + 1 }).Runs;
-
-    public void OnFailed(long token, long due) =>
-        Update((token, due), static history => history with { HasFailed = true });
-
-    public void OnHandled(long token, long due)
-    {
-        lock (_gate)
-            if (!_young.Remove((token, due))) _old.Remove((token, due));
-    }
-
-    public bool HasFailed(long token, long due)
-    {
-        lock (_gate)
-            return (_young.TryGetValue((token, due), out var history)
-                || _old.TryGetValue((token, due), out history)) && history.HasFailed;
-    }
-
-    private History Update((long Token, long Due) message, Func<History, History> change)
+    /// <param name="message">The message that waits.</param>
+    /// <param name="failures">Is added to its unrecorded failures; negative once they are recorded.</param>
+    /// <returns>The new number of those.</returns>
+    public int Add(MessageId message, int failures)
     {
         lock (_gate)
         {
-            if (!_young.Remove(message, out var history)) _old.Remove(message, out history);
+            if (!_young.Remove(message, out var before)) _old.Remove(message, out before);
             if (_young.Count == RememberedMin) (_old, _young) = (_young, []);
-            return _young[message] = change(history);
+            return _young[message] = Math.Max(before + failures, 0);
         }
     }
 
-    private readonly record struct History(int Runs, bool HasFailed);
+    public void OnHandled(MessageId message)
+    {
+        lock (_gate)
+            if (!_young.Remove(message)) _old.Remove(message);
+    }
+
+    public bool AwaitsRetry(MessageId message) => FindUnrecorded(message) is not null;
+
+    /// <returns>The failures that the journal lacks; null if the message does not wait for a retry.</returns>
+    public int? FindUnrecorded(MessageId message)
+    {
+        lock (_gate)
+            return _young.TryGetValue(message, out var count) || _old.TryGetValue(message, out count)
+                ? count
+                : null;
+    }
 }

@@ -2,8 +2,6 @@ using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Settings;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -11,7 +9,12 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// Reads the oldest pending messages of some senders for one round. Later messages have higher keys, so those
 /// stay the oldest for as long as they are pending, and the write checks that.
 /// </summary>
-internal sealed class MessageRound(StateCache cache, List<DueSender> senders, EngineServices services)
+/// <param name="cache">The aggregate's state.</param>
+/// <param name="senders">Those whose messages may run.</param>
+/// <param name="services">Those of its class.</param>
+/// <param name="notify">Gives a sender back to the shard, after the round has ended.</param>
+internal sealed class MessageRound(
+    StateCache cache, List<DueSender> senders, EngineServices services, Action<string, DueSender> notify)
 {
     /// <summary>Each sender takes a query, whose answer may have 128 KiB.</summary>
     public const int SendersMax = 32;
@@ -20,9 +23,12 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     public const int MessagesMax = 128;
 
     private readonly List<(DueSender Sender, List<PendingMessage> Messages)> _pending = [];
+    private readonly MessageRuns _runs = new(cache.Id, services);
+    private IDisposable? _ticket;
+    private volatile bool _isStopped;
 
-    /// <summary>Whether its first message has an asynchronous handler, and so runs alone.</summary>
-    public bool IsAsync { get; private set; }
+    /// <summary>Whether its first message cannot share a round, as with an asynchronous handler.</summary>
+    public bool IsSingle { get; private set; }
 
     public bool Has(string senderPrefix) => senders.Exists(sender => sender.Prefix == senderPrefix);
 
@@ -33,6 +39,7 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
     public async ValueTask<RoundOutcomes> RunAsync(Decider decider, int countMax, IDisposable? permit)
     {
         var began = services.Scheduler.Now;
+        await services.Reports.Of(cache.Id).ConfigureAwait(false);
 
         // The state is older than the list, so its confirmation shows that no rival has handled a message.
         await LoadAsync().ConfigureAwait(false);
@@ -42,15 +49,22 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         await services.Scheduler.Switch();
         foreach (var (sender, list) in senders.Zip(lists).Where(one => one.Second.Count > 0))
             _pending.Add(
-                (sender, [.. list.Select(one => new PendingMessage(cache.Id, one, sender.Since, services))]));
+                (sender, [.. list.Select(one => new PendingMessage(cache.Id, one, sender, services))]));
         if (_pending is not [(_, [var first, ..]), ..]) return new();
 
-        IsAsync = first.IsAsync;
-        List<Work> works = IsAsync
-            ? [first]
-            : [.. _pending.SelectMany(one => one.Messages.TakeWhile(message => !message.IsAsync))];
-        Spans.Record("read", services.Type.Name, works, began, services.Scheduler);
-        return await decider.RunAsync(works).ConfigureAwait(false);
+        IsSingle = !first.SharesRound;
+        List<PendingMessage> messages = IsSingle ? [first] : [.. _pending.SelectMany(Sharing)];
+        Spans.Record("read", services.Type.Name, messages, began, services.Scheduler);
+        using var ticket = _ticket = TryEnter(first);
+        if (ticket is null || _isStopped) return new();
+
+        var refusal = await _runs.BeginAsync(messages).ConfigureAwait(false);
+
+        // The end that a stop has reported may have overtaken the beginning.
+        if (_isStopped) _runs.Report();
+        return refusal is { } verdict
+            ? new RoundOutcomes().Add(messages, verdict)
+            : await decider.RunAsync([.. messages]).ConfigureAwait(false);
     }
 
     /// <summary>Returns the senders that have more to the queue. Call it under the shard's lock.</summary>
@@ -59,28 +73,60 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         foreach (var (sender, messages) in Enumerable.Reverse(_pending))
         {
             var handled = messages.TakeWhile(message => outcomes.Of(message) is Answered).ToList();
-            var hasBlocked = handled is [var first, ..]
-                && (first.Stored.Attempts > 1 || HasFailed(first.Stored));
-            var returned = hasBlocked ? sender.WithAllLater() : sender;
-            foreach (var message in handled)
-            {
-                services.Attempts.OnHandled(message.Stored.Token, message.Stored.Due);
-                services.FailingMessages.Remove(message.Stored);
-                services.Metrics.OnMessage(failure: null);
-            }
+            var returned = handled is [var first, ..] ? sender.AfterRun(HasBlocked(first)) : sender;
+            handled.ForEach(_runs.OnHandled);
 
             var next = messages.ElementAtOrDefault(handled.Count);
             if (next is not null && outcomes.Of(next) is Failed failed)
-                OnFailed(next, failed, queue);
+            {
+                // A notice that came during the failed run would repeat it without a pause.
+                queue.Remove(next.Sender);
+                _runs.OnFailed(next, failed);
+            }
             else if (next is null ? HasLater(returned, handled[^1]) : outcomes.Of(next) is DecideAgain)
+            {
                 queue.Return(returned, wasServed: handled.Count > 0);
+            }
         }
+
+        _ticket?.Dispose();
+        _runs.Report();
+    }
+
+    /// <summary>Call it in place of <see cref="Settle"/>, so that no open run looks like a crash.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        _ticket?.Dispose();
+        _runs.Report();
     }
 
     private static bool HasLater(DueSender sender, PendingMessage last) =>
         string.CompareOrdinal(sender.LastKey, last.Stored.Key) > 0;
 
-    private bool HasFailed(StoredReminder message) => services.Attempts.HasFailed(message.Token, message.Due);
+    // Only the oldest message of a sender has passed the checks of its read.
+    private static IEnumerable<PendingMessage> Sharing((DueSender, List<PendingMessage> Messages) pending) =>
+        pending.Messages.TakeWhile((message, at) => message.SharesRound
+            && (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false }));
+
+    private bool HasBlocked(PendingMessage message) =>
+        message.Stored is { Attempts: > 1 } or { Status: not null }
+        || services.Attempts.AwaitsRetry(message.Id);
+
+    // The senders that may not enter leave this round, and come back when the gate calls them.
+    private IDisposable? TryEnter(PendingMessage first)
+    {
+        var (id, gate, wake) = (cache.Id, services.Instance.Solos, notify);
+        var entering = first.IsSuspect ? [_pending[0].Sender] : _pending.ConvertAll(one => one.Sender);
+        var ticket = first.IsSuspect ? gate.TryEnterAlone(first.Id, Again) : gate.TryEnter(Again);
+        if (ticket is null) _pending.RemoveRange(0, entering.Count);
+        return ticket;
+
+        void Again()
+        {
+            foreach (var sender in entering) wake(id, sender);
+        }
+    }
 
     // After a failure, the decider loads again, and logs the message that a lasting failure blocks.
     private async Task LoadAsync()
@@ -103,11 +149,15 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         {
             var query = new ReadMessages(prefix, isMessage ? countMax : 1);
             var list = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);
-            if (list is not [var first, ..]) return [];
+            if (list is not [var first, ..] || first.Status is { MayBegin: false }) return [];
 
             // Only its own notice shows that a reminder is due, or that a failed message's back-off is over.
-            var isNoticed = sender.First.EndsBackoffOf == new MessageId(first.Token, first.Due);
-            return isNoticed || (isMessage && !HasFailed(first)) ? list : [];
+            var isNoticed = sender.First.EndsBackoffOf == MessageId.Of(first);
+            if (!isNoticed && (!isMessage || AwaitsRetry(first))) return [];
+            if (first.Status is not { IsPaused: true }) return list;
+
+            _runs.OnPaused(first);
+            return [];
         }
         catch (Exception e)
         {
@@ -116,22 +166,6 @@ internal sealed class MessageRound(StateCache cache, List<DueSender> senders, En
         }
     }
 
-    // A notice that came during the failed run would repeat it without a pause.
-    private void OnFailed(PendingMessage message, Failed failed, SenderQueue queue)
-    {
-        queue.Remove(message.Sender);
-        var reason = failed.Failure == AggregateFailure.Invalid
-            ? $"{failed.Reason} An upcaster can convert it: see WithEventMender."
-            : failed.Reason;
-        var text = $"The {services.Type.Describe(cache.Id)} cannot handle the {message.Name} with the key "
-            + $"\"{MessageText.Line(message.Stored.Key)}\". {reason} It comes again after a pause, "
-            + "and only its sender's later messages wait. Mend the cause. 'raftakka-journal reminders' lists "
-            + "all that are pending. To drop this one, and lose its effect for good, use 'raftakka-journal "
-            + $"reminders cancel': give it the recipient \"{MessageText.Line(message.Stored.Recipient)}\" "
-            + $"and that key, quoted for your shell.{Spans.Mention(message.Trace)}";
-        services.Attempts.OnFailed(message.Stored.Token, message.Stored.Due);
-        services.FailingMessages.Add(message.Stored, new(message.Name, reason, text, failed.Cause));
-        services.Metrics.OnMessage(failed.Failure);
-        services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);
-    }
+    private bool AwaitsRetry(StoredReminder message) => message is { Status.IsFailing: true, OpenClaims: 0 }
+        || services.Attempts.AwaitsRetry(MessageId.Of(message));
 }

@@ -61,6 +61,7 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         Outcome outcome = _progress.Phase == Phase.Writing ? Stopped : Moving;
         Handler?.Cancel();
         Abandon();
+        OnStopped();
         Requests.Finish(_ => outcome);
     }
 
@@ -72,6 +73,10 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
     }
 
     protected virtual void OnAbandoned(Progress next)
+    {
+    }
+
+    protected virtual void OnStopped()
     {
     }
 

@@ -13,8 +13,19 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
     public static DueSender Of(DueNotice notice, TimeSpan now) =>
         new(MessageKeys.PrefixOf(notice.Key), notice, notice.Key, now);
 
+    /// <summary>Whether this instance has just handled the message before its oldest one.</summary>
+    public bool WasServed { get; init; }
+
     /// <summary>The messages behind a blocked one must not wait for the end of their own back-off.</summary>
-    public DueSender WithAllLater() => this with { LastKey = Prefix + char.MaxValue };
+    public DueSender AfterRun(bool hasBlocked) =>
+        this with { WasServed = true, LastKey = hasBlocked ? Prefix + char.MaxValue : LastKey };
+
+    /// <summary>
+    /// Whether an earlier claim of a message may have led to a run without an outcome. A notice that keeps
+    /// the back-off repeats a claim, as after the end of an instance.
+    /// </summary>
+    public bool MayHaveRun(StoredReminder message) =>
+        !WasServed && message.OpenClaims > (First.EndsBackoffOf is null ? 0 : 1);
 
     public DueSender Join(DueSender later) => this with
     {

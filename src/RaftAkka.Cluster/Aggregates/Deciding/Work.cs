@@ -99,27 +99,53 @@ internal sealed class PendingMessage : Work
     private readonly Lazy<object> _input;
     private readonly Lazy<ActivityContext>? _ownTrace;
 
-    public PendingMessage(string id, StoredReminder stored, TimeSpan noticed, EngineServices services)
-        : base(InputKind.Message, Spans.Decode(stored.Trace), noticed)
+    public PendingMessage(string id, StoredReminder stored, DueSender sender, EngineServices services)
+        : base(InputKind.Message, Spans.Decode(stored.Trace), sender.Since)
     {
         Stored = stored;
         if (Traces.IsListening && !MessageKeys.IsMessage(stored.Key))
-            _ownTrace = new(
-                () => Spans.BeginReminder(services.Type.Name, base.Trace, services.Scheduler.Now - noticed));
+            _ownTrace = new(() =>
+                Spans.BeginReminder(services.Type.Name, base.Trace, services.Scheduler.Now - sender.Since));
         _input = new(() => StoredMessage.Read(
             stored.Message, services.Type.PersistenceIdOf(id), services.Instance.Events.Payloads));
         try
         {
             var type = _input.Value.GetType();
             (Name, IsAsync) = (type.Display(), services.Type.IsAsync(Kind, type));
+            Pace = services.PaceOf(type);
         }
         catch (Exception)
         {
             Name = "message";   // ReadInput throws the same again, which fails only this message.
         }
+
+        // Each paced run is recorded, so an earlier claim of a paced message proves no run.
+        OpenRuns = stored.Status?.OpenRuns is > 0 and var open ? Math.Min(open + 1, MessageStatus.RunAlone)
+            : Pace is not null ? MessageStatus.FirstRun
+            : sender.MayHaveRun(stored) ? MessageStatus.RepeatedRun
+            : 0;
     }
 
     public StoredReminder Stored { get; }
+
+    public MessageId Id => MessageId.Of(Stored);
+
+    /// <summary>Null unless its type has a limit.</summary>
+    public Pace? Pace { get; }
+
+    /// <summary>Its <see cref="MessageStatus.OpenRuns"/> in this run; 0 if it needs no record.</summary>
+    public int OpenRuns { get; }
+
+    /// <summary>Whether a recorded run of it has had no outcome, so that it must run alone.</summary>
+    public bool IsSuspect => OpenRuns == MessageStatus.RunAlone;
+
+    public bool SharesRound => !IsAsync && Pace is null && !IsSuspect;
+
+    /// <summary>Whether its handler has begun in this round.</summary>
+    public bool HasRun { get; private set; }
+
+    /// <summary>Its failures before this run. It is known once the handler has begun.</summary>
+    public int Failures { get; private set; }
 
     public override ActivityContext Trace => _ownTrace?.Value ?? base.Trace;
 
@@ -146,6 +172,13 @@ internal sealed class PendingMessage : Work
     public DateTimeOffset? PassedDue => Stored.Attempts > 0 || !MessageKeys.IsMessage(Stored.Key)
         ? new DateTimeOffset(Stored.Due, TimeSpan.Zero)
         : null;
+
+    /// <returns>The number of its attempt.</returns>
+    public int OnRun(MessageAttempts attempts)
+    {
+        (HasRun, Failures) = (true, (Stored.Status?.Failures ?? 0) + (attempts.FindUnrecorded(Id) ?? 0));
+        return Failures + 1;
+    }
 
     public override object ReadInput() => _input.Value;
 

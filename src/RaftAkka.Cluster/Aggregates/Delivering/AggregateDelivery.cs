@@ -1,6 +1,9 @@
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Delivering;
@@ -41,15 +44,47 @@ internal sealed class AggregateDelivery(
         var claimed = await Store.ReadAsync(QueueBytes, [.. claim.Positions], token).ConfigureAwait(false);
         ReportOldest(claimed);
 
-        // The oldest message of a sender may have failed, and the newest brings all before it along.
+        var paced = new List<(List<StoredReminder> Messages, Pace Pace)>();
         foreach (var ofSender in claimed.GroupBy(one => (one.Recipient, MessageKeys.PrefixOf(one.Key))))
         {
             var ordered = ofSender.OrderBy(one => one.Key, StringComparer.Ordinal).ToList();
-            Notify(ordered[0]);
-            if (ordered.Count > 1) Notify(ordered[^1]);
+            if (FindPace(ordered[0]) is { } pace) paced.Add((ordered, pace));
+            else NotifySender(ordered);
         }
 
+        // A fan-out waits in its lane before any recipient is loaded. A single message may not have to wait.
+        var edits = paced.ConvertAll(
+            one => new MessageEdit(MessageAction.Enqueue, one.Messages[0]) { Pace = one.Pace });
+        if (edits.Count < 2
+            || await services.Reports.SendAsync(edits).ConfigureAwait(false) != ReportResult.Applied)
+            paced.ForEach(one => NotifySender(one.Messages));
         return claimed.Count;
+    }
+
+    // The oldest message of a sender may have failed, and the newest brings all before it along.
+    private void NotifySender(List<StoredReminder> ordered)
+    {
+        Notify(ordered[0]);
+        if (ordered.Count > 1) Notify(ordered[^1]);
+    }
+
+    // Only the recipient deserializes a message, and it also paces those whose stored name is unknown here.
+    private Pace? FindPace(StoredReminder message)
+    {
+        if (services.Type.Options.Paces.Count == 0 || message.Status?.Step == LaneStep.Invited) return null;
+
+        try
+        {
+            var fields = new Unpacker(MessageHeaders.Split(message.Message, out _));
+            var stored = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
+            return stored.FindClass(services.Instance.Events.Payloads) is { } type
+                ? services.PaceOf(type)
+                : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
     }
 
     private DueNotice NoticeOf(StoredReminder reminder) =>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Requests;
 
@@ -43,4 +44,7 @@ internal sealed record DueNotice(string Id, string Key, long Token, long Due)
 }
 
 /// <summary>Tells a message or a reminder from the others that have had its key.</summary>
-internal readonly record struct MessageId(long Token, long Due);
+internal readonly record struct MessageId(long Token, long Due)
+{
+    public static MessageId Of(StoredReminder message) => new(message.Token, message.Due);
+}

@@ -187,6 +187,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
                 one.Class, one.Name, one.Options, services, added.Select(any => any.Options.IdPrefix))),
             Code = new ApplicationCode(events.Payloads, section, Assembly.GetEntryAssembly()),
             Now = () => reminders.Store.Now,
+            HasTestClock = () => reminders.Store.HasTestClock,
+            Reminders = reminders.Settings,
             EncodeReminders = reminders.Encode,
             IsStopping = () => shutdown.ShutdownReason is not null,
             Headers = services.GetService<HeaderSource>(),

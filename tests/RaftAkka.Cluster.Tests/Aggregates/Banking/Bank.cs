@@ -9,11 +9,14 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
 /// <summary>
 /// One seed's bank: three instances with wrong clocks, their customers, and a fraud check that fails for a
-/// while. In a stormy seed, instances also crash, and their network loses messages.
+/// while. In a stormy seed, instances also crash, and their network loses messages. In an operated one,
+/// the fraud check has a limit, and a <see cref="BankOperator"/> acts at random.
 /// </summary>
 internal sealed class Bank : IBankNetwork, IBankServices
 {
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
+
+    private const int ChecksPerSecond = 12;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(20);
@@ -26,6 +29,9 @@ internal sealed class Bank : IBankNetwork, IBankServices
     private readonly SimulatedCluster<BankJournal> _cluster;
     private readonly BankSetup _setup;
     private readonly bool _isStormy;
+    private readonly bool _isOperated;
+    private readonly Queue<TimeSpan> _recentChecks = [];
+    private readonly Dictionary<string, int> _failures = [];
     private readonly List<BankInstance> _running = [];
     private readonly HashSet<string> _erasing = [];
     private readonly Dictionary<string, TimeSpan> _checksFailUntil = [];
@@ -34,18 +40,25 @@ internal sealed class Bank : IBankNetwork, IBankServices
 
     public Bank(
         SimulatedCluster<BankJournal> cluster, VirtualInstance instance, bool isStormy, DeliveryBug bug,
-        HashSet<string> seen)
+        HashSet<string> seen, bool isOperated)
     {
-        (_cluster, _isStormy) = (cluster, isStormy);
+        (_cluster, _isStormy, _isOperated) = (cluster, isStormy, isOperated);
         var options = new AggregateOptions("account") { CallTimeout = CallTimeout };
+        if (isOperated)
+        {
+            options.HandlerTimeout = TimeSpan.FromSeconds(0.5);
+            if (bug != DeliveryBug.HasNoLimit) options.Limit<CheckedCredit>(concurrent: 2, ChecksPerSecond);
+        }
+
         _setup = new BankSetup(instance, Network: this, Services: this, options, Reminders, bug);
         Judge = new BankJudge(cluster.Require, instance.Payloads, Reminders, () => Now)
         {
-            JudgesLateness = !isStormy,
+            JudgesLateness = !isStormy && !isOperated,
             Seen = seen,
         };
         cluster.AddUsers(3, RunInstanceAsync);
         cluster.AddUsers(3, ServeCustomerAsync);
+        if (isOperated) cluster.AddUsers(1, new BankOperator(seen, () => _running.Count > 0).RunAsync);
     }
 
     public BankJudge Judge { get; }
@@ -67,9 +80,15 @@ internal sealed class Bank : IBankNetwork, IBankServices
 
     public async Task CheckAsync(HandlerContext context)
     {
+        var failures = _failures.GetValueOrDefault(context.IdempotencyKey);
+        if (!_isStormy)
+            _cluster.Require(BankJudge.CountsFailures, context.Attempt <= failures + 1, $"{context.Attempt}");
+        if (_isOperated && !_isStormy) JudgePace();
         await _world!.DelayAsync(BankJudge.CheckTime);
         if (Now >= _checksFailUntil.GetValueOrDefault(context.Id)) return;
+        if (_isOperated && _world.Random.Next(3) == 0) throw new RetryAfterException(2 * Tick);
 
+        _failures[context.IdempotencyKey] = _failures.GetValueOrDefault(context.IdempotencyKey) + 1;
         Judge.OnCheckFailed(context.Id);
         throw new IOException("The fraud check is down.");
     }
@@ -78,6 +97,14 @@ internal sealed class Bank : IBankNetwork, IBankServices
     {
         _cluster.Require(BankJudge.RunsOnce, nextNight > night, $"{night:O} schedules {nextNight:O}");
         Judge.Seen.Add("interest");
+    }
+
+    // The way from the journal to a handler varies by some milliseconds.
+    private void JudgePace()
+    {
+        _recentChecks.Enqueue(Now);
+        while (Now - _recentChecks.Peek() >= TimeSpan.FromSeconds(1) - Tick) _recentChecks.Dequeue();
+        _cluster.Require(BankJudge.KeepsPace, _recentChecks.Count <= ChecksPerSecond, "too many checks");
     }
 
     // It outlasts the faults, until all messages have arrived.
@@ -100,7 +127,8 @@ internal sealed class Bank : IBankNetwork, IBankServices
             while (!IsOver() && !(_isStormy && faultsEnd is null && user.Random.Next(60) == 0));
 
             _running.Remove(instance);
-            instance.Dispose();
+            if (_isOperated) instance.Crash();
+            else instance.Dispose();
             await instance.Running;
         }
 
@@ -146,7 +174,7 @@ internal sealed class Bank : IBankNetwork, IBankServices
         if (luck < 2 || id == Account.Picky) return;
 
         var credits = luck == 2 && Judge.PendingCount < 40 ? 40 : 1;
-        var transfer = new Transfer([user.Pick(Ids)], credits, IsChecked: luck < 8);
+        var transfer = new Transfer([user.Pick(Ids)], credits, IsChecked: luck < (_isOperated ? 12 : 8));
         await instance.ExecuteAsync(id, new Deposit(credits));
         await instance.ExecuteAsync(id, transfer);
         if (user.Random.Next(6) == 0 && _erasing.Add(id)) await EraseAsync(instance, id);

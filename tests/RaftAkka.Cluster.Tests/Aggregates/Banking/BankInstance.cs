@@ -13,13 +13,14 @@ using RaftAkka.Persistence.Headers;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
-/// <summary>A bug that the bank's judge must find. Each puts back what release 0.7.0 did.</summary>
+/// <summary>A bug that the bank's judge must find. Each puts back what an earlier release did.</summary>
 public enum DeliveryBug
 {
     None,
     UsesReminderBrake,
     ErasesAtOnce,
     UsesSendersClock,
+    HasNoLimit,
 }
 
 /// <summary>Takes the place of sharding.</summary>
@@ -36,6 +37,7 @@ internal sealed class BankInstance : IShardRoute, IDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly IBankNetwork _network;
+    private readonly InstanceLine _line;
     private readonly ReminderStore _store;
     private readonly ClaimLoop _delivery;
     private readonly CallTable _calls;
@@ -48,11 +50,12 @@ internal sealed class BankInstance : IShardRoute, IDisposable
     public BankInstance(BankSetup setup, IRaftClient journal, TimeProvider clock, Random random)
     {
         (_network, _bug) = (setup.Network, setup.Bug);
+        journal = _line = new InstanceLine(journal);
         var provider = new ServiceCollection().AddSingleton(setup.Services).BuildServiceProvider();
         _store = setup.Instance.StoreOf(journal, clock, setup.Reminders);
         Services = setup.Instance.ServicesOf(
             new(typeof(Account), "account", setup.Options, provider), journal, clock, random, dueOf: DueOf,
-            headers: new(() => _headers));
+            headers: new(() => _headers), reminders: setup.Reminders);
         Shard = new AggregateShard(Services);
         _calls = new CallTable(Services.Scheduler);
         _caller = new AggregateCaller(Services, _calls, new DirectRouter(request =>
@@ -95,6 +98,11 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         return _caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
     }
 
+    /// <summary>Decides a command at this instance, as a stand-in does.</summary>
+    public Task ExecuteHereAsync(string id, ICommand command) =>
+        new AggregateCaller(Services, _calls, new DirectRouter(one => Shard.Receive(one, _calls.OnReply)))
+            .CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
+
     /// <summary>Erases as <c>RaftPersistence</c> does.</summary>
     /// <returns>The text that names the dropped messages; null if it drops none.</returns>
     public async Task<string?> EraseAsync(string id)
@@ -109,6 +117,13 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         var reminders = new ErasedReminders(Services.Journal, name) { Aggregates = [naming] };
         await Services.Journal.EraseAsync(name, default, reminders);
         return reminders.Dropped.Warning;
+    }
+
+    /// <summary>Ends like its process, which does not tell the journal that its runs have ended.</summary>
+    public void Crash()
+    {
+        _line.HasCrashed = true;
+        Dispose();
     }
 
     public void Dispose()

@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
@@ -21,6 +22,10 @@ internal sealed class BankJudge(
     public const string MoneyAddsUp = "the money adds up";
     public const string IsOnTime = "no message is late";
     public const string RunsOnce = "a nightly job runs once for each night";
+    public const string KeepsOrder = "a sender's messages take effect in their order";
+    public const string KeepsPace = "no more checks begin in a second than their limit allows";
+    public const string CountsFailures = "an attempt's number counts only failures";
+    public const string KeepsInvariants = "the journal's state keeps its invariants";
     public const string NamesOrigin = "each event and message has the headers of the command behind it";
 
     /// <summary>The header with a command's class and id.</summary>
@@ -95,6 +100,7 @@ internal sealed class BankJudge(
             Seen.Add("erase");
         }
 
+        if (command is ChangeMessages change) OnMessagesChanged(change, reply, state);
         if (command is StoreDecisions or EraseId or ChangeReminders) FollowMessages(state, handled);
         var total = _balances.Values.Sum() + _pending.Count + _writtenOff;
         require(MoneyAddsUp, total == _deposited, $"{total} of {_deposited} are left");
@@ -126,6 +132,22 @@ internal sealed class BankJudge(
 
     private IEnumerable<Pending> OldestOfEachSender() =>
         _pending.Values.DistinctBy(message => (message.To, message.From));
+
+    private void OnMessagesChanged(ChangeMessages change, JournalReply reply, IStateReader state)
+    {
+        foreach (var (action, message) in MessageEdit.ReadAll(change.Edits.Span))
+        {
+            if (reply is RemindersChanged { Found: > 0 }) Seen.Add($"{action}");
+            if (ReminderTable.Find(state, message.Name())?.Reminder.Status is { Step: LaneStep.Waiting })
+                Seen.Add("paced");
+            if (action == MessageAction.Drop && _pending.Remove((message.Recipient, message.Key)))
+                _writtenOff++;
+        }
+
+        // The check reads the whole state.
+        if (Applied % 32 == 0 && JournalInvariants.BrokenIn(state) is [var broken, ..])
+            require(KeepsInvariants, false, broken);
+    }
 
     // Returns the messages that the write has handled.
     private List<(string Recipient, string Key)> Book(StoreDecisions write)
@@ -164,6 +186,13 @@ internal sealed class BankJudge(
 
     private void FollowMessages(IStateReader state, List<(string Recipient, string Key)> handled)
     {
+        foreach (var (recipient, key) in handled.Where(one => MessageKeys.IsMessage(one.Key)))
+        {
+            var oldest = _pending.Keys.Except(handled.TakeWhile(one => one.Key != key)).First(one =>
+                one.Recipient == recipient && MessageKeys.PrefixOf(one.Key) == MessageKeys.PrefixOf(key));
+            require(KeepsOrder, oldest.Key == key, $"{key} has overtaken {oldest.Key}");
+        }
+
         var (before, oldestBefore) = (_pending, OldestOfEachSender().ToHashSet());
         _pending = [];
         for (var query = new ListReminders(default, long.MaxValue);

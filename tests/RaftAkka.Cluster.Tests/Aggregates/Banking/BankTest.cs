@@ -5,6 +5,8 @@ using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -24,6 +26,7 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
     private readonly SimulatedClock _clock;
     private readonly List<BankInstance> _instances = [];
     private TimeSpan _queriesEnd;
+    private int _lives;
 
     protected BankTest() => _clock = new SimulatedClock(_loop);
 
@@ -50,6 +53,12 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     private protected Func<HandlerContext, Task> Check { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Each command that has reached the journal.</summary>
+    private protected List<JournalCommand> Commands { get; } = [];
+
+    /// <summary>Returns the failure with which a command is not applied; null to apply it.</summary>
+    private protected Func<JournalCommand, Exception?> FailureOf { get; set; } = _ => null;
+
     private protected List<DateTimeOffset> Nights { get; } = [];
 
     void IBankNetwork.ToHome(string id, Action<AggregateShard> arrive) => Later(() => arrive(Home.Shard));
@@ -66,6 +75,9 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
         ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         await DelayAsync(seconds: 0.001).ConfigureAwait(false);
+        Commands.Add(CommandCheck.Decode(command));
+        if (FailureOf(Commands[^1]) is { } failure) throw failure;
+
         Journal.Now = _clock.GetUtcNow() + LeaderSkew;
         return await Journal.ExecuteAsync(command, timeout, cancellationToken).ConfigureAwait(false);
     }
@@ -95,6 +107,7 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     public void Dispose()
     {
+        Assert.Empty(Journal.BrokenInvariants());
         Journal.Dispose();
         GC.SuppressFinalize(this);
     }
@@ -103,12 +116,31 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     private protected BankInstance Start(double skewSeconds = 0)
     {
-        var setup = new BankSetup(Shared, this, this, Options, ReminderSettings.Read(Config.Empty));
-        var clock = new SkewedClock(_clock) { Skew = TimeSpan.FromSeconds(skewSeconds) };
-        Later(() => _instances.Add(new BankInstance(setup, this, clock, new Random(_instances.Count))));
+        Later(() => _instances.Add(NewInstance(skewSeconds)));
         Pass(seconds: 0.01);
         return _instances[^1];
     }
+
+    /// <summary>Ends the first instance, and starts it again at once. A handler may call it.</summary>
+    private protected void Restart(bool crashes) => Later(() =>
+    {
+        if (crashes) _instances[0].Crash();
+        else _instances[0].Dispose();
+        _instances[0] = NewInstance(skewSeconds: 0);
+    });
+
+    /// <summary>Acts as an operator.</summary>
+    private protected T Operate<T>(Func<MessageClient, Task<T>> act) =>
+        End(() => act(new MessageClient(() => new JournalClient(this))));
+
+    private protected void Operate(Func<MessageClient, Task> act) => Operate(async messages =>
+    {
+        await act(messages);
+        return true;
+    });
+
+    private protected List<MessageInfo> List(MessageState? state = null) =>
+        Operate(messages => DirectJournal.ListAsync(messages.ListAsync(new() { State = state })));
 
     private protected Task DelayAsync(double seconds) =>
         _clock.DelayAsync(TimeSpan.FromSeconds(seconds), default);
@@ -155,6 +187,10 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
     private protected List<StoredReminder> Pending(string recipient = "") => End(() =>
         DirectJournal.ListAsync(Journal.Client.ListRemindersAsync(
             DirectJournal.Name($"account/{recipient}"), long.MaxValue, default)));
+
+    private BankInstance NewInstance(double skewSeconds) => new(
+        new BankSetup(Shared, this, this, Options, ReminderSettings.Read(Config.Empty)), this,
+        new SkewedClock(_clock) { Skew = TimeSpan.FromSeconds(skewSeconds) }, new Random(_lives++));
 
     private void Later(Action action) =>
         _clock.CreateTimer(_ => action(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);

@@ -44,19 +44,22 @@ public sealed class DeliveryTests : BankTest
     }
 
     [Fact]
-    public void After_an_outage_each_message_comes_at_its_own_next_attempt()
+    public void Messages_that_fail_together_come_back_one_by_one_around_their_back_off()
     {
-        Check = _ => Now.TotalSeconds < 8 ? Fail() : Task.CompletedTask;
+        Check = context => context.Attempt < 3 ? Fail() : Task.CompletedTask;
         Pay("shop", Enumerable.Range(0, 2_100).Select(number => $"{number}"), isChecked: true);
 
-        Pass(seconds: 16);
+        Pass(seconds: 21);
 
         Assert.Empty(Pending());
-        Assert.All(Checks.GroupBy(check => check.Context.Id), runs =>
+        Assert.All(Checks.GroupBy(check => check.Context.Id).Select(runs => runs.ToList()), runs =>
         {
             Assert.Equal([1, 2, 3], runs.Select(run => run.Context.Attempt));
-            Assert.Equal([0, 5, 15], runs.Select(run => Math.Floor(run.Time.TotalSeconds)));
+            Assert.InRange((runs[1].Time - runs[0].Time).TotalSeconds, 3.3, 6.8);
+            Assert.InRange((runs[2].Time - runs[1].Time).TotalSeconds, 6.6, 13.5);
         });
+        var retries = Checks.Where(check => check.Context.Attempt > 1);
+        Assert.InRange(retries.CountBy(check => check.Time.Seconds).Max(second => second.Value), 0, 800);
     }
 
     [Fact]
@@ -77,7 +80,7 @@ public sealed class DeliveryTests : BankTest
         Check = context => context.Attempt == 1 ? DelayAsync(seconds: 100) : Task.CompletedTask;
         Pay("ann", ["bob"], isChecked: true);
 
-        Pass(seconds: 16);
+        Pass(seconds: 17);
 
         Assert.Empty(Pending());
         Assert.Equal([1, 2], Checks.Select(check => check.Context.Attempt));
@@ -87,17 +90,18 @@ public sealed class DeliveryTests : BankTest
     public void Only_attempts_that_are_not_among_the_last_250_000_are_forgotten()
     {
         var attempts = new MessageAttempts();
-        attempts.OnRun(token: -1, due: 0);
-        attempts.OnRun(token: -2, due: 0);
+        Fail(token: -1);
+        Fail(token: -2);
 
         for (var token = 0; token < 2 * MessageAttempts.RememberedMin; token++)
         {
-            attempts.OnRun(token, due: 0);
-            if (token % MessageAttempts.RememberedMin == MessageAttempts.RememberedMin - 2)
-                attempts.OnRun(token: -2, due: 0);
+            Fail(token);
+            if (token % MessageAttempts.RememberedMin == MessageAttempts.RememberedMin - 2) Fail(token: -2);
         }
 
-        Assert.Equal((1, 4), (attempts.OnRun(token: -1, due: 0), attempts.OnRun(token: -2, due: 0)));
+        Assert.Equal((1, 4), (Fail(token: -1), Fail(token: -2)));
+
+        int Fail(long token) => attempts.Add(new(token, Due: 0), failures: 1);
     }
 
     [Theory]
@@ -112,7 +116,7 @@ public sealed class DeliveryTests : BankTest
         Pay("ann", ["bob"], isChecked: true);
         Pass(seconds: 0.05);
         Assert.Single(Checks);
-        Pass(seconds: 5.1);
+        Pass(seconds: 6.7);
 
         Assert.Empty(Pending());
     }

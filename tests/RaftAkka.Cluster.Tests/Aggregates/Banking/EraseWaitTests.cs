@@ -92,7 +92,9 @@ public sealed class EraseWaitTests : BankTest
 
         for (var erase = 0; erase < 3; erase++) Assert.Throws<CommandNotAppliedException>(() => Erase("ann"));
 
-        Assert.Equal([0, 5, 15], Checks.Select(run => Math.Floor(run.Time.TotalSeconds)));
+        Assert.Equal(3, Checks.Count);
+        Assert.InRange((Checks[1].Time - Checks[0].Time).TotalSeconds, 3.3, 6.8);
+        Assert.InRange((Checks[2].Time - Checks[1].Time).TotalSeconds, 6.6, 13.5);
     }
 
     [Fact]

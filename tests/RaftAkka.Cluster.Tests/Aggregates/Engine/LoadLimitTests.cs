@@ -227,7 +227,7 @@ public sealed class LoadLimitTests : CartTest
         Start<PayingCart>();
         Array.ForEach(["bob", "cy"], id => Execute(new Give(id, "tea", IsMailed: true)));
         var (toBob, toCy) = (Pending()[0], Pending()[1]);
-        Services.Attempts.OnFailed(toCy.Token, toCy.Due);
+        Services.Attempts.Add(new(toCy.Token, toCy.Due), failures: 1);
         TakeSharedPermits();
         var release = Link.HoldNext<ReadOutcomes>();
 

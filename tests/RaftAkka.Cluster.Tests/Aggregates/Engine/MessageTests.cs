@@ -218,7 +218,7 @@ public sealed class MessageTests : CartTest
         Notify(pending[first], pending[second]);
 
         Assert.Equal(["tea"], ItemsOf("bob"));
-        Assert.False(Services.Attempts.HasFailed(pending[0].Token, pending[0].Due));
+        Assert.False(Services.Attempts.AwaitsRetry(new(pending[0].Token, pending[0].Due)));
     }
 
     [Fact]

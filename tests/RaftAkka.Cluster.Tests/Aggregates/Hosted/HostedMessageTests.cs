@@ -62,6 +62,27 @@ public sealed class HostedMessageTests : IDisposable
     }
 
     [Fact]
+    public async Task An_operator_parks_a_failing_message_and_its_retry_is_a_first_attempt_without_a_limit()
+    {
+        await using var application = await StartAsync(options => options.Limit<Packet>(perSecond: 0.001));
+        var couriers = application.ClientOf<Courier>();
+        var messages = RaftPersistence.Get(application.System).GetMessages();
+        await couriers.ExecuteAsync("ann", To("bob", new("tea", Failures: 1), new("jam")));
+        await application.Kit.AdvanceAsync(TimeSpan.Zero);
+        var failing = await Within.Eventually(
+            "it fails", () => messages.ListAsync().FirstAsync().AsTask(), first => first.Failures == 1);
+
+        await messages.ParkAsync(failing.Recipient, failing.Key);
+        await application.Kit.RunRemindersAsync(TimeSpan.FromHours(1), Patience.Limit);
+        Assert.Equal(1, _depot.RunsOf("tea"));
+        await messages.RetryAsync(failing.Recipient, failing.Key);
+
+        var shelf = await Within.Eventually(
+            "both arrive", () => couriers.QueryAsync("bob", new GetDelivered()), all => all.Count == 2);
+        Assert.Equal(["tea 1", "jam 1"], shelf);
+    }
+
+    [Fact]
     public async Task A_negative_delay_means_now_and_an_infinite_one_is_refused()
     {
         await using var application = await StartAsync();

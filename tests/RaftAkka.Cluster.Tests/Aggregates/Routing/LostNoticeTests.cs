@@ -84,7 +84,7 @@ public sealed class LostNoticeTests : RoutingTest
         Send(new Remind(Service, "1"), seconds: 0.5);
 
         Do(() => Sharding.Kill(Other));
-        Pass(seconds: 4);
+        Pass(seconds: 2.8);   // The shortest back-off is 3.3 s.
 
         Assert.Equal(1, runs);
     }

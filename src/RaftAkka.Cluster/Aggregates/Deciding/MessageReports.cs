@@ -1,0 +1,114 @@
+using System.Collections.Concurrent;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>What the journal has made of some reports.</summary>
+internal enum ReportResult
+{
+    Applied,
+
+    /// <summary>At least one had no effect, because its message must wait or has changed.</summary>
+    Declined,
+
+    /// <summary>The journal has not adopted feature level 7, so messages run as in release 0.8.0.</summary>
+    Unsupported,
+
+    NotApplied,
+    Unknown,
+}
+
+/// <summary>Tells the journal how the runs of one class's messages begin and end. Thread-safe.</summary>
+internal sealed class MessageReports(InstanceServices instance, MessageAttempts attempts)
+{
+    // The journal takes a run without an end for a crash, so the end outlasts an outage of some minutes.
+    private const int RepeatsMax = 600;
+
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
+
+    // Servers log what they refuse.
+    private static readonly TimeSpan RefusalMemory = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<string, Task> _openById = new(StringComparer.Ordinal);
+    private long _unsupportedUntil = long.MinValue;
+
+    /// <summary>Ends when the last report about an aggregate is answered, or has failed.</summary>
+    public Task Of(string id) => _openById.GetValueOrDefault(id, Task.CompletedTask);
+
+    /// <summary>Never throws.</summary>
+    public Task<ReportResult> SendAsync(List<MessageEdit> edits) => SendAsync(edits, instance.Now());
+
+    /// <summary>Reports how some runs have ended. It returns at once, so call it under any lock.</summary>
+    public void Post(string id, List<MessageEdit> ends)
+    {
+        var (answered, time) = (new TaskCompletionSource(), instance.Now());
+        _openById[id] = answered.Task;
+        instance.Scheduler.Post(() => _ = EndAsync(id, ends, time, answered));
+    }
+
+    private async Task<ReportResult> SendAsync(List<MessageEdit> edits, DateTimeOffset time)
+    {
+        if (instance.Scheduler.Now.Ticks < Volatile.Read(ref _unsupportedUntil))
+            return ReportResult.Unsupported;
+
+        try
+        {
+            var command = new ChangeMessages(MessageEdit.Encode(edits), time.UtcTicks)
+            {
+                IgnoresLeaderClock = instance.HasTestClock(),
+            };
+            return await instance.Journal.ExecuteAsync(command, default).ConfigureAwait(false) switch
+            {
+                RemindersChanged { Found: var found } when found == edits.Count => ReportResult.Applied,
+                RemindersChanged => ReportResult.Declined,
+                _ => ReportResult.NotApplied,
+            };
+        }
+        catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent && !instance.IsStopping())
+        {
+            Volatile.Write(ref _unsupportedUntil, (instance.Scheduler.Now + RefusalMemory).Ticks);
+            return ReportResult.Unsupported;
+        }
+        catch (Exception e)
+        {
+            instance.Log.Debug("The journal has not confirmed a report about messages: {0}", e.Message);
+            return e is CommandNotAppliedException ? ReportResult.NotApplied : ReportResult.Unknown;
+        }
+    }
+
+    private async Task EndAsync(
+        string id, List<MessageEdit> ends, DateTimeOffset time, TaskCompletionSource answered)
+    {
+        var result = await SendAsync(ends, time).ConfigureAwait(false);
+
+        // Failures in doubt count as recorded, so that Attempt is never too high.
+        if (result is not (ReportResult.Unsupported or ReportResult.NotApplied))
+            foreach (var failed in ends.Where(end => end.Action == MessageAction.Fail))
+                attempts.Add(MessageId.Of(failed.Message), -failed.Count);
+        _openById.TryRemove(new(id, answered.Task));
+        answered.SetResult();
+
+        // Only an end without its failure is safe to repeat, and it also passes on a full disk.
+        var open = ends.FindAll(end => end.Run != 0)
+            .ConvertAll(end => end with { Action = MessageAction.End, Count = 0, Error = "" });
+        for (var repeats = 0; open is not [] && result >= ReportResult.NotApplied; repeats++)
+        {
+            if (repeats == RepeatsMax || instance.IsStopping()) return;
+
+            await PauseAsync().ConfigureAwait(false);
+            result = await SendAsync(open).ConfigureAwait(false);
+        }
+    }
+
+    // The framework's delay may continue on the thread pool, which the simulator does not control.
+    private async Task PauseAsync()
+    {
+        var elapsed = new TaskCompletionSource();
+        using var timer = instance.Scheduler.Clock.CreateTimer(
+            _ => elapsed.SetResult(), null, RepeatInterval, Timeout.InfiniteTimeSpan);
+        await elapsed.Task.ConfigureAwait(false);
+    }
+}

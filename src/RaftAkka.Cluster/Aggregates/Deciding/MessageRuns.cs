@@ -1,0 +1,164 @@
+using RaftAkka.Cluster.Aggregates.Diagnosis;
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// What the journal hears of the runs of one round. An unpaced message that succeeds at its first claim
+/// needs nothing but its decision.
+/// </summary>
+internal sealed class MessageRuns(string id, EngineServices services)
+{
+    // Three bytes for each fit the journal's limit.
+    private const int ErrorLengthMax = 500;
+
+    // A run also reads its keys and writes its decision.
+    private static readonly TimeSpan HoldMargin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DeferralMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan DelayMax = TimeSpan.FromDays(365);
+
+    private readonly List<MessageEdit> _ends = [];
+    private volatile List<MessageEdit> _begun = [];
+
+    private InstanceServices Instance => services.Instance;
+
+    /// <summary>Records the runs that are paced, or that follow a claim without an outcome.</summary>
+    /// <returns>Null if they may begin. Otherwise none may, and this is their verdict.</returns>
+    public async ValueTask<Verdict?> BeginAsync(List<PendingMessage> messages)
+    {
+        if (!messages.Exists(message => message.OpenRuns > 0)) return null;
+
+        var run = services.Scheduler.Random.NextInt64(1, long.MaxValue);
+        _begun = [.. messages.Where(one => one.OpenRuns > 0).Select(one => BeginningOf(one, run))];
+        var result = await services.Reports.SendAsync(_begun).ConfigureAwait(false);
+        await services.Scheduler.Switch();
+
+        var isPaced = messages[0].Pace is not null;
+        if (result is ReportResult.Unsupported or ReportResult.NotApplied
+            || (result == ReportResult.Declined && messages.Count == 1))
+            _begun = [];
+        if (result == ReportResult.Unsupported && isPaced) WarnOfNoPace(messages[0]);
+        return result switch
+        {
+            ReportResult.Applied or ReportResult.Unsupported => default(Verdict?),
+            ReportResult.Declined when !isPaced => new Verdict(DecideAgain.Instance),
+            _ => new Verdict(new Postponed("The journal has not let it begin.")),
+        };
+    }
+
+    public void OnHandled(PendingMessage message)
+    {
+        Forget(message);
+        services.Attempts.OnHandled(message.Id);
+        services.FailingMessages.Remove(message.Stored);
+        services.Metrics.OnMessage(failure: null);
+    }
+
+    public void OnFailed(PendingMessage message, Failed failed)
+    {
+        if (failed.Cause is RetryAfterException { Delay: var asked })
+        {
+            services.Attempts.Add(message.Id, failures: 0);
+            End(message, new(MessageAction.Defer, message.Stored) { Delay = DeferralOf(asked) });
+            return;
+        }
+
+        // A saga must not give up because its aggregate could not be loaded, or its message not be read.
+        var counts = message.HasRun && !failed.IsOfOtherRelease;
+        var reason = failed.Failure == AggregateFailure.Invalid
+            ? $"{failed.Reason} An upcaster can convert it: see WithEventMender."
+            : failed.Reason;
+        End(message, new(MessageAction.Fail, message.Stored)
+        {
+            Count = services.Attempts.Add(message.Id, counts ? 1 : 0),
+            Delay = BackoffAfter(counts ? message.Failures + 1 : message.Stored.Attempts),
+            Error = Shortened(reason),
+        });
+        Warn(message, failed, reason);
+    }
+
+    /// <summary>Its notice has come in vain, so it must be due again when the pause ends.</summary>
+    public void OnPaused(StoredReminder message) =>
+        services.Reports.Post(id, [new MessageEdit(MessageAction.End, message)]);
+
+    /// <summary>Reports all ends. The other recorded runs have stored nothing. It returns at once.</summary>
+    public void Report()
+    {
+        if (_begun is not [] || _ends is not [])
+            services.Reports.Post(id, [.. _ends, .. _begun.Select(EndOf)]);
+    }
+
+    private static string Shortened(string text) => text.Length <= ErrorLengthMax
+        ? text
+        : $"{text[..(ErrorLengthMax - (char.IsLowSurrogate(text[ErrorLengthMax]) ? 1 : 0))]}…";
+
+    // A rival must neither exceed a limit, nor take a run that is still open for a crash.
+    private MessageEdit BeginningOf(PendingMessage message, long run) =>
+        new(MessageAction.Begin, message.Stored)
+        {
+            Run = run,
+            Count = message.OpenRuns,
+            Pace = message.Pace,
+            Delay = message.Pace is not null || message.IsSuspect
+                ? (services.Type.Options.HandlerTimeout + HoldMargin).Ticks
+                : 0,
+        };
+
+    private MessageEdit EndOf(MessageEdit begun) => new(MessageAction.End, begun.Message)
+    {
+        Run = begun.Run,
+        Delay = BackoffAfter(begun.Message.Attempts),
+    };
+
+    private void End(PendingMessage message, MessageEdit end) =>
+        _ends.Add(end with { Run = Forget(message) });
+
+    // Returns the number of its run; 0 if that is unrecorded.
+    private long Forget(PendingMessage message)
+    {
+        if (_begun is [] || _begun.Find(one => ReferenceEquals(one.Message, message.Stored)) is not { } begun)
+            return 0;
+
+        _begun.Remove(begun);
+        return begun.Run;
+    }
+
+    // The jitter keeps messages that have failed together from coming back together.
+    private long BackoffAfter(int failures)
+    {
+        var max = Math.Min(Instance.Reminders.MaxBackoff.Ticks, DelayMax.Ticks);
+        var doubled = (Int128)Instance.Reminders.MinBackoff.Ticks << Math.Clamp(failures - 1, 0, 62);
+        var mean = (long)Int128.Min(doubled, max);
+        return Instance.HasTestClock() ? mean : Draw(mean - (mean / 3), Math.Min(mean + (mean / 3), max));
+    }
+
+    // A service gives the same delay to all that it refuses in one moment.
+    private long DeferralOf(TimeSpan asked)
+    {
+        var least = Math.Clamp(asked.Ticks, DeferralMin.Ticks, DelayMax.Ticks);
+        return Instance.HasTestClock() ? least : Draw(least, least + (least / 5));
+    }
+
+    private long Draw(long min, long max) => services.Scheduler.Random.NextInt64(min, max + 1);
+
+    private void Warn(PendingMessage message, Failed failed, string reason)
+    {
+        var text = $"The {services.Type.Describe(id)} cannot handle the {message.Name} with the key "
+            + $"\"{MessageText.Line(message.Stored.Key)}\". {reason} It comes again after a pause, and only "
+            + "its sender's later messages wait. Mend the cause. 'raftakka-journal messages' can list, "
+            + "retry, park or drop it: give it the recipient "
+            + $"\"{MessageText.Line(message.Stored.Recipient)}\" and that key, quoted for your shell."
+            + Spans.Mention(message.Trace);
+        services.FailingMessages.Add(message.Stored, new(message.Name, reason, text, failed.Cause));
+        services.Metrics.OnMessage(failed.Failure);
+        services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);
+    }
+
+    private void WarnOfNoPace(PendingMessage message) => services.Warnings.Add(
+        LogId.SettingDoubtful,
+        $"The {message.Name} for the {services.Type.Describe(id)} runs without its Limit, because the "
+        + "journal has not adopted feature level 7. Upgrade all servers and instances.");
+}

@@ -1,0 +1,217 @@
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>Makes every change of a <see cref="MessageStatus"/>, also those within a claim.</summary>
+internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
+{
+    /// <summary>The error of a message that the journal has parked. It is part of the state.</summary>
+    public const string CrashError =
+        "Its process has ended during its handler, also when it ran alone. Look for a stack overflow, a "
+        + "lack of memory or an exit in that process's output.";
+
+    private static readonly long Never = StoredReminder.TicksMax;
+
+    public RemindersChanged Change(ChangeMessages change, long leaderTime)
+    {
+        var time = QueueTime.Of(change.NodeTime, leaderTime, change.IgnoresLeaderClock);
+        return new(Found: MessageEdit.ReadAll(change.Edits.Span).Count(edit => TryApply(edit, time)));
+    }
+
+    /// <summary>Takes the next message from a lane for a claim, if its pace allows that.</summary>
+    /// <param name="queue">The open queue.</param>
+    /// <param name="lane">One of its lanes.</param>
+    /// <param name="time">That of the claim.</param>
+    /// <param name="timeout">The invitation ends after so many ticks.</param>
+    /// <returns>The message as it is now; null if none is invited.</returns>
+    public StoredReminder? Invite(ReminderQueue queue, Lane lane, QueueTime time, long timeout)
+    {
+        if (!lane.TryInvite(time)) return null;
+
+        var row = FindFirstIn(queue, lane);
+        var (claims, status) = (Math.Min(row.Reminder.Attempts, int.MaxValue - 1), row.Reminder.Status!);
+        var invited = row.Reminder with
+        {
+            Attempts = claims + 1,
+            Claimed = time.Now,
+            Next = time.After(Math.Min(timeout, Never)),
+            Status = status with { Step = LaneStep.Invited, SettledClaims = claims },
+        };
+        lane.FirstTurn = status.Turn;
+        table.Put(row, invited, row.Writer);
+        return invited;
+    }
+
+    /// <summary>Call it when a claim meets a reminder with a status, whose time is therefore over.</summary>
+    /// <returns>False if the claim may take it. Otherwise it has been moved.</returns>
+    public bool TryWithhold(ReminderRow row, QueueTime time)
+    {
+        var (message, status) = (row.Reminder, row.Reminder.Status!);
+
+        // An instance whose clock is behind has set the time. A longer rest means that a leader was ahead.
+        if (status.HeldUntil - time.OfLeader is > 0 and var rest && rest <= message.Next - message.Claimed)
+            Hold(row, status, time, rest);
+        else if (status.OpenRuns == MessageStatus.RunAlone)
+            Put(row, Parked(status) with { Error = CrashError, ErrorTime = time.OfLeader }, Never);
+        else if (status.Step == LaneStep.Invited)
+            Enqueue(row, status.Released(), status.Lane);   // Its recipient is away, so the others go first.
+        else
+            return false;
+        return true;
+    }
+
+    // A suspect runs alone after its retry, so that one more crash parks it again.
+    private static MessageStatus Parked(MessageStatus status) => status.Released() with
+    {
+        IsParked = true,
+        OpenRuns = Math.Min(status.OpenRuns, MessageStatus.RepeatedRun),
+    };
+
+    private bool TryApply(MessageEdit edit, QueueTime time)
+    {
+        if (ReminderTable.Find(state, edit.Message.Name()) is not { } row
+            || (row.Reminder.Token, row.Reminder.Due) != (edit.Message.Token, edit.Message.Due))
+            return false;
+
+        var status = row.Reminder.Status ?? MessageStatus.None;
+        switch (edit.Action)
+        {
+            case MessageAction.Enqueue:
+                return TryEnqueue(row, status, edit.Pace, time);
+            case MessageAction.Begin:
+                return TryBegin(row, status, edit, time);
+            case MessageAction.Retry:
+                var cleared = status with { Failures = 0, Error = "", ErrorTime = 0, IsParked = false };
+                RunSoon(row, status.IsParked ? cleared with { Run = 0 } : cleared);
+                return true;
+            case MessageAction.Park:
+                Put(row, Parked(status) with { Run = 0 }, Never);
+                return true;
+            case MessageAction.Drop:
+                table.Delete(row);
+                if (FindOldestOf(row.Reminder) is { } next)
+                    RunSoon(next, next.Reminder.Status ?? MessageStatus.None);
+                return true;
+            default:
+                EndRun(row, status, edit, time);
+                return true;
+        }
+    }
+
+    // A later message would take the turn of one that can run.
+    private bool TryEnqueue(ReminderRow row, MessageStatus status, Pace? pace, QueueTime time)
+    {
+        if (pace is null || !status.MayBegin || status.Step != LaneStep.None
+            || FindOldestOf(row.Reminder)?.Reminder.Key != row.Reminder.Key)
+            return false;
+
+        Enqueue(row, status, OpenLane(row, pace, time).Pace.Name);
+        return true;
+    }
+
+    private bool TryBegin(ReminderRow row, MessageStatus status, MessageEdit edit, QueueTime time)
+    {
+        // With as many open runs, a rival has begun one since the sender read the message.
+        if (!status.MayBegin || status.OpenRuns >= edit.Count) return false;
+
+        var begun = status.Released() with { OpenRuns = edit.Count, Run = edit.Run };
+        if (edit.Pace is { } pace)
+        {
+            var isInvited = status.Step == LaneStep.Invited && status.Lane == pace.Name;
+            if (!OpenLane(row, pace, time).TryBegin(isInvited, time))
+            {
+                Enqueue(row, isInvited ? status : status.Released(), pace.Name);
+                return false;
+            }
+
+            begun = begun with { Step = LaneStep.Running, Lane = pace.Name };
+        }
+
+        if (edit.Delay > 0 || edit.Pace is not null) Hold(row, begun, time, Math.Max(edit.Delay, 1));
+        else Put(row, begun, row.Reminder.Next);
+        return true;
+    }
+
+    private void EndRun(ReminderRow row, MessageStatus status, MessageEdit edit, QueueTime time)
+    {
+        // The process has outlived its run, so that run was no reason to park the message.
+        var isLatest = status.Run == edit.Run;
+        if (isLatest && edit.Run != 0 && status.IsParked)
+            status = status with { IsParked = false, Error = "", ErrorTime = 0 };
+        if (edit.Action == MessageAction.Fail)
+            status = status with
+            {
+                Failures = (int)Math.Min((long)status.Failures + edit.Count, int.MaxValue - 1),
+                Error = edit.Error,
+                ErrorTime = time.OfLeader,
+            };
+        if (isLatest) status = status with { OpenRuns = 0, Run = 0, SettledClaims = row.Reminder.Attempts };
+
+        // An operator, a lane or a rival may have taken the message over.
+        if (!isLatest || status.IsParked || status.Step == LaneStep.Waiting)
+            Put(row, status, row.Reminder.Next);
+        else if (edit.Action == MessageAction.Defer)
+            Hold(row, status.Released(), time, edit.Delay);
+        else
+            Put(row, status.Released(), time.After(edit.Delay));
+    }
+
+    // Its due time has passed on every clock that can claim it, and keeps a reminder from coming early.
+    private void RunSoon(ReminderRow row, MessageStatus status)
+    {
+        if (status.IsParked || status.Step != LaneStep.None || (status.HeldUntil > 0 && status.OpenRuns > 0))
+            Put(row, status, row.Reminder.Next);
+        else
+            Put(row, status.Released() with { SettledClaims = row.Reminder.Attempts }, row.Reminder.Due);
+    }
+
+    // A message that has had its turn keeps it.
+    private void Enqueue(ReminderRow row, MessageStatus status, string lane)
+    {
+        var turn = status.Turn > 0 ? status.Turn : table.Open(row.Reminder.Queue).LastSerial + 1;
+        Put(row, status with { Step = LaneStep.Waiting, Lane = lane, Turn = turn }, Never);
+    }
+
+    private void Hold(ReminderRow row, MessageStatus status, QueueTime time, long delay)
+    {
+        var held = status with { HeldUntil = Math.Min(time.OfLeader + delay, Never) };
+        table.Put(
+            row, row.Reminder with { Status = held, Claimed = time.Now, Next = time.After(delay) },
+            row.Writer);
+    }
+
+    private void Put(ReminderRow row, MessageStatus status, long next) => table.Put(
+        row, row.Reminder with { Status = status == MessageStatus.None ? null : status, Next = next },
+        row.Writer);
+
+    // The latest release to ask sets the pace.
+    private Lane OpenLane(ReminderRow row, Pace pace, QueueTime time)
+    {
+        var queue = table.Open(row.Reminder.Queue);
+        queue.Lanes.RemoveAll(other => other.Pace.Name != pace.Name && other.IsIdle(time));
+        if (queue.FindLane(pace.Name) is not { } lane) queue.Lanes.Add(lane = new Lane(pace));
+        lane.Pace = pace;
+        return lane;
+    }
+
+    private ReminderRow FindFirstIn(ReminderQueue queue, Lane lane)
+    {
+        using var waiting = state.Scan(
+            StatusIndex.TurnKey(queue.Name, lane.Pace.Name, lane.FirstTurn),
+            StatusIndex.TurnKey(queue.Name, lane.Pace.Name, long.MaxValue));
+        return waiting.MoveNext()
+            ? ReminderTable.Find(state, waiting.Value)!
+            : throw new InvalidOperationException($"A lane of {queue.Name} counts messages that it lacks.");
+    }
+
+    // The oldest pending message of the same sender and recipient. A reminder has no others.
+    private ReminderRow? FindOldestOf(StoredReminder message)
+    {
+        if (!MessageKeys.IsMessage(message.Key)) return ReminderTable.Find(state, message.Name());
+
+        var prefix = ReminderTable.KeyOf((message with { Key = MessageKeys.PrefixOf(message.Key) }).Name());
+        using var rows = state.Scan(prefix, Keys.EndOf(prefix));
+        return rows.MoveNext() ? ReminderTable.Decode(rows.Key[1..], rows.Value) : null;
+    }
+}

@@ -1,0 +1,55 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>The deliveries that an operator has paused.</summary>
+/// <param name="IsAll">Whether all queues and projections are paused.</param>
+/// <param name="Classes">The names of the queues with a pause of their own, without their slashes.</param>
+/// <param name="Projections">Those that the pause of all has paused, and that its end resumes.</param>
+internal sealed record Pauses(bool IsAll, IReadOnlyList<string> Classes, IReadOnlyList<string> Projections)
+{
+    public static readonly Pauses None = new(IsAll: false, [], []);
+
+    public bool IsEmpty => this is { IsAll: false, Classes: [] };
+
+    private static ReadOnlySpan<byte> Key => "Mp"u8;
+
+    public static Pauses ReadFrom(IStateReader view) => view.Find(Key) is { } stored ? Decode(stored) : None;
+
+    /// <exception cref="InvalidDataException">The bytes are no pauses.</exception>
+    public static Pauses Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        return new(fields.Number(1) == 1, ReadNames(ref fields), ReadNames(ref fields));
+    }
+
+    public bool Covers(string queue) => IsAll || (Classes is not [] && Classes.Contains(queue.TrimEnd('/')));
+
+    public byte[] Encode()
+    {
+        using var fields = new Packer();
+        fields.Number(IsAll ? 1 : 0);
+        foreach (var names in (IReadOnlyList<string>[])[Classes, Projections])
+        {
+            fields.Number(names.Count);
+            foreach (var name in names) fields.Text(name);
+        }
+
+        return fields.ToArray();
+    }
+
+    public void WriteTo(IStateWriter state)
+    {
+        if (IsEmpty) state.Delete(Key);
+        else state.Put(Key, Encode());
+    }
+
+    private static List<string> ReadNames(ref Unpacker fields)
+    {
+        var names = new List<string>();
+        for (var count = fields.Number(); count > 0; count--)
+            names.Add(StoredReminder.Text(ref fields, JournalLimits.ReminderNameBytesMax));
+        return names;
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>Pauses and resumes the deliveries of one class, or all deliveries and projections.</summary>
+internal sealed class PauseCommands(
+    IStateReader state, ReminderTable reminders, ProjectionTable table, ProjectionCommands projections)
+{
+    public JournalReply Apply(PauseDeliveries command, long now)
+    {
+        var (name, pauses) = (Encoding.UTF8.GetString(command.Class.Span), reminders.Pauses);
+        if (name is "" && command.IsPaused)
+            PauseAll([.. table.ToArray().Where(one => !one.Value.IsPaused).Select(one => one.Key)], now);
+        else if (name is "")
+            ResumeAll(now);
+        else if (!IsClass(name))
+            return new UnknownRecipient(name);
+        else
+            reminders.SetPauses(pauses with
+            {
+                Classes = Sorted(
+                    command.IsPaused ? pauses.Classes.Append(name) : pauses.Classes.Except([name])),
+            });
+        return Done.Instance;
+    }
+
+    public Done Import(ImportPauses import)
+    {
+        reminders.SetPauses(import.Pauses);
+        return Done.Instance;
+    }
+
+    /// <summary>A projection that is added during the pause of all begins paused.</summary>
+    public JournalReply Register(RegisterProjection register, long now)
+    {
+        var isNew = table.Find(register.Name.Span) is null;
+        var reply = projections.Apply(register, now);
+        if (isNew && reply is Done && reminders.Pauses.IsAll) PauseAll([register.Name.ToArray()], now);
+        return reply;
+    }
+
+    private static List<string> Sorted(IEnumerable<string> names) =>
+        [.. names.Distinct().Order(StringComparer.Ordinal)];
+
+    // An imported pause may name a class without reminders, and so without a queue.
+    private bool IsClass(string name) => reminders.Pauses.Classes.Contains(name)
+        || (!name.Contains('/', StringComparison.Ordinal)
+            && (ReminderTable.FindQueue(state, name) ?? ReminderTable.FindQueue(state, $"{name}/")) is { });
+
+    private void PauseAll(List<byte[]> running, long now)
+    {
+        foreach (var name in running) projections.Apply(new PauseProjection(name), now);
+        var names = reminders.Pauses.Projections.Concat(running.Select(Encoding.UTF8.GetString));
+        reminders.SetPauses(reminders.Pauses with { IsAll = true, Projections = Sorted(names) });
+    }
+
+    // A projection that had a pause of its own keeps it.
+    private void ResumeAll(long now)
+    {
+        foreach (var name in reminders.Pauses.Projections)
+            projections.Apply(new ResumeProjection(Encoding.UTF8.GetBytes(name)), now);
+        reminders.SetPauses(reminders.Pauses with { IsAll = false, Projections = [] });
+    }
+}
