@@ -70,6 +70,9 @@ switch (args)
         return await MessageRun.BehindAsync(count, words);
     case ["messages", "outage", ..] when args.Length <= 3 && Number(2, 1200) is > 0 and var count:
         return await MessageRun.RunAsync(cluster => new DelayParts(cluster).OutageAsync(count));
+    case ["messages", "refunds", _, .. var words]
+        when Number(2, 0) is > 0 and var count && words is [] or ["kill"]:
+        return await MessageRun.RunAsync(cluster => new RefundsPart(cluster).RunAsync(count, words is [_]));
     case ["messages", "large"]:
         return await MessageRun.RunAsync(
             cluster => new LargeStatesPart(cluster).RunAsync(), LargeStatesPart.HeapLimit);

@@ -52,6 +52,8 @@ internal static class CampaignVerbs
                                     the delays of other ids behind so many messages, to one recipient or to
                                     as many (default: all four cases)
           messages outage [COUNT]   charges whose provider is down for 8 s (default: 1,200)
+          messages refunds COUNT [kill]
+                                    paced refunds to a provider that allows 100 a second, beside purchases
           messages large            messages and queries to 500 aggregates of 1 MB, with heaps of 384 MiB
           messages upgrade          a rolling deploy and its rollback, while messages are pending
           year BUILD DIR SEED [STEP...]

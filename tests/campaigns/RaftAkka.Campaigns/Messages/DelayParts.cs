@@ -10,8 +10,8 @@ internal sealed class DelayParts(MessageCluster cluster)
     private const int Senders = 100, ParcelsOfSenderMax = 1000;
     private const int WarmUpParcels = 5000;
 
-    // With the default back-offs, a message has attempts after 0, 5 and 15 s.
-    private static readonly TimeSpan ThirdAttempt = TimeSpan.FromSeconds(15);
+    // With the default back-offs, a message has its third attempt after 10 to 20 s.
+    private static readonly TimeSpan ThirdAttempt = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan SlowAnswers = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(500);

@@ -57,12 +57,14 @@ internal sealed class MessageCluster : IDisposable
 
     public Task StopAsync(int copy) => _copies.StopAsync(copy);
 
+    public void Kill(int copy) => _copies.Kill(copy);
+
     public void KillAll() => _copies.Kill(All);
 
-    /// <summary>Sends a command to the next copy. Its key is also its user.</summary>
-    public async Task PostAsync(string path, object? body = null, string? key = null)
+    /// <summary>Sends a command to one copy, or else the next. Its key is also its user.</summary>
+    public async Task PostAsync(string path, object? body = null, string? key = null, int? copy = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, UriOf(path, copy: null));
+        using var request = new HttpRequestMessage(HttpMethod.Post, UriOf(path, copy));
         request.Content = JsonContent.Create(body);
         if (key is not null)
         {

@@ -17,10 +17,10 @@ internal static class AggregateApi
     public static void AddAwaitingTickets(this IServiceCollection services) =>
         services.AddAggregate<AwaitingTickets>(AwaitingTickets.Name);
 
-    public static void AddCouriers(this IServiceCollection services) => services
+    public static void AddCouriers(this IServiceCollection services) => Purchase.AddTo(services
         .AddSingleton<Provider>()
         .AddAggregate<Courier>("courier")
-        .AddAggregate<Archive>("archive");
+        .AddAggregate<Archive>("archive"));
 
     public static void MapAggregates(this WebApplication app, IBackend backend)
     {
@@ -70,6 +70,13 @@ internal static class AggregateApi
             AnswerAsync(all.ExecuteAsync(id, new Fill()), http));
         app.MapGet("/archives/{id}", (string id, IAggregateClient<Archive> all, HttpContext http) =>
             AnswerAsync(all.QueryAsync(id, new GetLength()), http));
+
+        app.MapPost("/purchases/{id}", (string id, IAggregateClient<Purchase> all, HttpContext http) =>
+            AnswerAsync(all.ExecuteAsync(id, new Buy()), http));
+        app.MapPost(
+            "/purchases/{id}/cancel",
+            (string id, CancelShow show, IAggregateClient<Purchase> all, HttpContext http) =>
+                AnswerAsync(all.ExecuteAsync(id, show), http));
 
         app.MapGet("/delays/{kind}", (string kind, Provider provider) => provider.SecondsOf(kind));
         app.MapPost("/provider/answer", (Provider provider) => provider.Answer());
