@@ -16,6 +16,9 @@ internal sealed record Pace(string Name, long Concurrent, long Interval)
     /// </summary>
     public const long Tolerance = 100 * TimeSpan.TicksPerMillisecond;
 
+    /// <summary>The ticks for which an invited message keeps its turn while its recipient is busy.</summary>
+    public long RecipientTimeout { get; init; }
+
     /// <summary>
     /// The beginnings of one second have their slots in that second and the tolerance before it. So the
     /// limit's number of slots must fill both.
@@ -27,10 +30,11 @@ internal sealed record Pace(string Name, long Concurrent, long Interval)
         new Pace(
             StoredReminder.Text(ref fields, JournalLimits.ReminderNameBytesMax), fields.Number(),
             fields.Number(IntervalMax)) is { Name: not "", Concurrent: > 0 } pace
-            ? pace
+            ? pace with { RecipientTimeout = fields.Number() }
             : throw new InvalidDataException("a limit of messages has no name, or lets no handler run");
 
-    public Packer WriteTo(Packer fields) => fields.Text(Name).Number(Concurrent).Number(Interval);
+    public Packer WriteTo(Packer fields) =>
+        fields.Text(Name).Number(Concurrent).Number(Interval).Number(RecipientTimeout);
 }
 
 /// <summary>
@@ -61,6 +65,9 @@ internal sealed class Lane(Pace pace)
 
     /// <summary>Whether only the rate keeps a waiting message from its invitation.</summary>
     public bool NeedsClaim => Waiting > 0 && Active < Pace.Concurrent;
+
+    // A claim that began at the time 0 would pass all deleted keys of its queue.
+    public static Lane Open(Pace pace, QueueTime time) => new(pace) { ClaimTime = time.Now };
 
     public static Lane Read(ref Unpacker fields) => new(Pace.Read(ref fields))
     {

@@ -54,7 +54,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
             Hold(row, status, time, rest);
         else if (status.OpenRuns == MessageStatus.RunAlone)
             Put(row, Parked(status) with { Error = CrashError, ErrorTime = time.OfLeader }, Never);
-        else if (status.Step == LaneStep.Invited)
+        else if (status.Step == LaneStep.Invited && HasLostTurn(message))
             Enqueue(row, status.Released(), status.Lane);   // Its recipient is away, so the others go first.
         else
             return false;
@@ -67,6 +67,11 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
         IsParked = true,
         OpenRuns = Math.Min(status.OpenRuns, MessageStatus.RepeatedRun),
     };
+
+    // Claims repeat an invitation at equal intervals.
+    private bool HasLostTurn(StoredReminder invited) =>
+        (Int128)invited.OpenClaims * (invited.Next - invited.Claimed)
+            >= table.Open(invited.Queue).FindLane(invited.Status!.Lane)!.Pace.RecipientTimeout;
 
     private bool TryApply(MessageEdit edit, QueueTime time)
     {
@@ -90,7 +95,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
                 return true;
             case MessageAction.Drop:
                 table.Delete(row);
-                if (FindOldestOf(row.Reminder) is { } next)
+                if (FindOldestOf(row.Reminder) is { } next
+                    && string.CompareOrdinal(next.Reminder.Key, row.Reminder.Key) > 0)
                     RunSoon(next, next.Reminder.Status ?? MessageStatus.None);
                 return true;
             default:
@@ -190,7 +196,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
     {
         var queue = table.Open(row.Reminder.Queue);
         queue.Lanes.RemoveAll(other => other.Pace.Name != pace.Name && other.IsIdle(time));
-        if (queue.FindLane(pace.Name) is not { } lane) queue.Lanes.Add(lane = new Lane(pace));
+        if (queue.FindLane(pace.Name) is not { } lane) queue.Lanes.Add(lane = Lane.Open(pace, time));
         lane.Pace = pace;
         return lane;
     }

@@ -81,21 +81,23 @@ internal sealed class ReminderCommands(
             }
 
             var old = ReminderTable.Find(state, due.Value)!;
+            bytes += due.Value.Length + old.Reminder.Message.Length;
             if (old.Reminder.Status is not null && messages.TryWithhold(old, time)) continue;
 
             var attempts = Math.Min(old.Reminder.Attempts, int.MaxValue - 1);
-            var backoff = Int128.Min((Int128)claim.MinBackoff << Math.Min(attempts, 62), claim.MaxBackoff);
+            var isInvited = old.Reminder.Status?.Step == LaneStep.Invited;
+            var doublings = isInvited ? 0 : Math.Min(attempts, 62);
+            var backoff = Int128.Min((Int128)claim.MinBackoff << doublings, claim.MaxBackoff);
             var next = (long)Int128.Min(now + backoff, StoredReminder.TicksMax);
             var claimed = old.Reminder with
             {
                 Attempts = attempts + 1,
                 Claimed = now,
                 Next = next,
-                Status = old.Reminder.Status?.Released(),
+                Status = isInvited ? old.Reminder.Status : old.Reminder.Status?.Released(),
             };
             table.Put(old, claimed, old.Writer);
             positions.Add(new QueuePosition(next, queue.LastSerial));
-            bytes += due.Value.Length + old.Reminder.Message.Length;
         }
 
         queue.CallClaimForLanes();

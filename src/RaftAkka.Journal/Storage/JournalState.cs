@@ -153,6 +153,7 @@ internal sealed class JournalState
         ChangeMessages change => _messages.Change(change, now),
         PauseDeliveries pause => _pauses.Apply(pause, now),
         ImportPauses import => _pauses.Import(import),
+        PauseProjection pause => _pauses.Pause(pause, now),
         RegisterProjection register => _pauses.Register(register, now),
         ProjectionCommand ofProjection => _projections.Apply(ofProjection, now),
         ViewCommand ofView => _views.Apply(ofView, now),

@@ -43,6 +43,15 @@ internal sealed class PauseCommands(
         return reply;
     }
 
+    /// <summary>A projection's own pause outlasts the pause of all, also if it begins later.</summary>
+    public JournalReply Pause(PauseProjection pause, long now)
+    {
+        var (name, pauses) = (Encoding.UTF8.GetString(pause.Name.Span), reminders.Pauses);
+        if (pauses.Projections.Contains(name))
+            reminders.SetPauses(pauses with { Projections = [.. pauses.Projections.Except([name])] });
+        return projections.Apply(pause, now);
+    }
+
     private static List<string> Sorted(IEnumerable<string> names) =>
         [.. names.Distinct().Order(StringComparer.Ordinal)];
 

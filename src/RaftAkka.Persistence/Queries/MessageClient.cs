@@ -17,6 +17,9 @@ public sealed class MessageClient
     // So many fit a command, even with the longest names.
     private const int BatchMax = 500;
 
+    // The servers write each message again with its payload.
+    private const int BatchBytesMax = 256 * 1024;
+
     private readonly Func<JournalClient> _journal;
 
     internal MessageClient(Func<JournalClient> journal) => _journal = journal;
@@ -56,8 +59,18 @@ public sealed class MessageClient
         MessageFilter? filter = null, CancellationToken cancellationToken = default)
     {
         filter = (filter ?? new()) with { State = filter?.State ?? MessageState.Failing };
-        var count = 0L;
-        await foreach (var some in ListAsync(filter, cancellationToken).Chunk(BatchMax).ConfigureAwait(false))
+        var (count, some, bytes) = (0L, new List<MessageInfo>(), 0);
+        await foreach (var message in ListAsync(filter, cancellationToken).ConfigureAwait(false))
+        {
+            some.Add(message);
+            bytes += message.Stored.Message.Length;
+            if (some.Count < BatchMax && bytes < BatchBytesMax) continue;
+
+            count += await SendAsync(MessageAction.Retry, some, cancellationToken).ConfigureAwait(false);
+            (some, bytes) = ([], 0);
+        }
+
+        if (some is not [])
             count += await SendAsync(MessageAction.Retry, some, cancellationToken).ConfigureAwait(false);
         return count;
     }
@@ -133,7 +146,8 @@ public sealed class MessageClient
     }
 
     // An operator's action sets no time, so the clock of the operator's machine does not matter.
-    private async Task<long> SendAsync(MessageAction action, MessageInfo[] messages, CancellationToken token)
+    private async Task<long> SendAsync(
+        MessageAction action, List<MessageInfo> messages, CancellationToken token)
     {
         var edits = MessageEdit.Encode(messages.Select(one => new MessageEdit(action, one.Stored)));
         var reply = await _journal().ExecuteAsync(new ChangeMessages(edits, NodeTime: 0), token)

@@ -35,7 +35,7 @@ public sealed class RequestBytesTests
             Count = 2,
             Delay = 4,
             Error = "e",
-            Pace = new("l", Concurrent: 5, Interval: 6),
+            Pace = new("l", Concurrent: 5, Interval: 6) { RecipientTimeout = 7 },
         };
 
     private static readonly CopyReport Report = new(Place: "p", Selection: Data)
@@ -164,7 +164,7 @@ public sealed class RequestBytesTests
         (new ReadCatalog(After: N), "4A08 7400 016E 0000000000"),
 
         (new ChangeMessages(MessageEdit.Encode([Beginning]), NodeTime: 1) { IgnoresLeaderClock = true },
-            "4A08 7600 00 0101000000 01 0172 016B 0102 030204 0165 01 016C0506"),
+            "4A08 7600 00 0101000000 01 0172 016B 0102 030204 0165 01 016C050607"),
         (new PauseDeliveries(N, IsPaused: true), "4A08 7700 016E 0100000000"),
         (new ImportPauses(new(IsAll: true, ["c"], ["p"])), "4A08 7800 00 0000000000 01 010163 010170"),
         (new ListTroubled(N, After: Data), "4A08 7900 016E 0000000000 DD"),

@@ -95,7 +95,9 @@ internal sealed class EngineServices
 
     /// <summary>The limit of a type of messages; null without one.</summary>
     public Pace? PaceOf(Type message) =>
-        Type.Options.Paces.GetValueOrDefault(message) is { } pace && !Instance.HasTestClock() ? pace : null;
+        Type.Options.Paces.GetValueOrDefault(message) is { } pace && !Instance.HasTestClock()
+            ? pace with { RecipientTimeout = 2 * Type.Options.HandlerTimeout.Ticks }
+            : null;
 
     /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
     public void WarnOfFailedRead(string id, Exception failure)

@@ -57,8 +57,10 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
             var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
                 .ConfigureAwait(false);
             if (_hasErasedSender && steps is not []) WarnOfLostDecision();
-            return new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
+            var proposal = new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
                 .Encode(work, steps, state, span?.Context ?? default);
+            (work as PendingMessage)?.OnDecided();
+            return proposal;
         }
         catch (Exception e)
         {

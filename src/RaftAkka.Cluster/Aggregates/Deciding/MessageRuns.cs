@@ -66,8 +66,8 @@ internal sealed class MessageRuns(string id, EngineServices services)
             return;
         }
 
-        // A saga must not give up because its aggregate could not be loaded, or its message not be read.
-        var counts = message.HasRun && !failed.IsOfOtherRelease;
+        // A saga must not give up because a load, the reading of its message or a write has failed.
+        var counts = message.IsUndecided && !failed.IsOfOtherRelease;
         var reason = failed.Failure == AggregateFailure.Invalid
             ? $"{failed.Reason} An upcaster can convert it: see WithEventMender."
             : failed.Reason;

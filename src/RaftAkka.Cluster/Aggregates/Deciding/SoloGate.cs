@@ -15,6 +15,9 @@ internal sealed class SoloGate(WorkScheduler scheduler)
     // A suspect that is called may have been dropped, or may have moved.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
+    // No further suspect begins once the other messages have waited for so long.
+    private static readonly TimeSpan ClosedMax = TimeSpan.FromSeconds(15);
+
     private readonly Lock _gate = new();
     private readonly OrderedDictionary<MessageId, Action> _suspects = [];
     private List<Action> _others = [];
@@ -82,8 +85,14 @@ internal sealed class SoloGate(WorkScheduler scheduler)
         lock (_gate)
         {
             _running--;
-            if (_state == State.Alone) Reopen();
-            else CallIfDrained();
+            if (_state == State.Alone)
+            {
+                // One kill can leave many suspects, which share the wait for a drain.
+                if (_suspects.Count > 0 && scheduler.Now - _closedAt < ClosedMax) Become(State.Draining);
+                else Reopen();
+            }
+
+            CallIfDrained();
         }
     }
 

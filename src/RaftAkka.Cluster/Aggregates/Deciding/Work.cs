@@ -141,8 +141,8 @@ internal sealed class PendingMessage : Work
 
     public bool SharesRound => !IsAsync && Pace is null && !IsSuspect;
 
-    /// <summary>Whether its handler has begun in this round.</summary>
-    public bool HasRun { get; private set; }
+    /// <summary>Whether its handler has begun in this round, and has not returned a decision.</summary>
+    public bool IsUndecided { get; private set; }
 
     /// <summary>Its failures before this run. It is known once the handler has begun.</summary>
     public int Failures { get; private set; }
@@ -176,9 +176,12 @@ internal sealed class PendingMessage : Work
     /// <returns>The number of its attempt.</returns>
     public int OnRun(MessageAttempts attempts)
     {
-        (HasRun, Failures) = (true, (Stored.Status?.Failures ?? 0) + (attempts.FindUnrecorded(Id) ?? 0));
+        IsUndecided = true;
+        Failures = (Stored.Status?.Failures ?? 0) + (attempts.FindUnrecorded(Id) ?? 0);
         return Failures + 1;
     }
+
+    public void OnDecided() => IsUndecided = false;
 
     public override object ReadInput() => _input.Value;
 

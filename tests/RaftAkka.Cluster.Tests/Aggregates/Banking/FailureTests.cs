@@ -47,6 +47,35 @@ public sealed class FailureTests : BankTest
     }
 
     [Fact]
+    public void A_decision_that_the_journal_forbids_leaves_its_error_but_is_no_failure_of_the_handler()
+    {
+        Pay("ann", ["bob"], isChecked: true);
+        FailureOf = command => command is StoreDecisions ? new NotPermittedException("Forbidden.") : null;
+
+        Pass(seconds: 21);
+
+        Assert.Equal([1, 1, 1], Attempts);
+        Assert.Equal("Forbidden.", Assert.Single(List(MessageState.Failing)).LastError);
+    }
+
+    [Fact]
+    public void The_suspects_of_one_kill_run_alone_one_after_the_other()
+    {
+        Check = _ => DelayAsync(seconds: 0.5);
+        Pay("shop", Enumerable.Range(0, 20).Select(number => $"{number}"), isChecked: true);
+        foreach (var seconds in (double[])[0.2, 5])
+        {
+            Pass(seconds);
+            Restart(crashes: true);
+        }
+
+        Pass(seconds: 20.5);
+
+        Assert.Empty(Pending());
+        Assert.InRange((Checks[^1].Time - Checks[^20].Time).TotalSeconds, 9.5, 10);
+    }
+
+    [Fact]
     public void A_conflict_is_no_failure()
     {
         Execute("bob", new Deposit(1));

@@ -2,6 +2,7 @@ using RaftAkka.Client;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
@@ -93,6 +94,18 @@ public sealed class OperatorTests : BankTest
     }
 
     [Fact]
+    public void The_drop_of_a_later_message_leaves_the_back_off_of_the_oldest()
+    {
+        FailForMinutes(credits: 2);
+        var second = List()[1];
+
+        Operate(messages => messages.DropAsync(second.Recipient, second.Key));
+        Pass(seconds: 0.1);
+
+        Assert.Empty(Checks);
+    }
+
+    [Fact]
     public void The_beginning_of_a_key_names_no_message()
     {
         var first = FailForMinutes(credits: 1);
@@ -135,9 +148,11 @@ public sealed class OperatorTests : BankTest
         Operate(messages => messages.PauseAsync());
         Register("new");
         Assert.Equal(["new", "old", "own"], PausedProjections());
+        Register("later");
+        Journal.Apply(new PauseProjection(DirectJournal.Name("later")));
         Operate(messages => messages.ResumeAsync());
 
-        Assert.Equal(["own"], PausedProjections());
+        Assert.Equal(["later", "own"], PausedProjections());
         Assert.True(Status.Classes.Single().IsPaused);
 
         void Register(string name) =>
@@ -146,6 +161,24 @@ public sealed class OperatorTests : BankTest
         IEnumerable<string> PausedProjections() =>
             End(() => new ProjectionClient(() => Journal.Client).ListAsync())
                 .Where(one => one.IsPaused).Select(one => one.Name);
+    }
+
+    [Fact]
+    public void Neither_a_retry_of_all_nor_a_claim_writes_many_large_messages_in_one_command()
+    {
+        byte[] payload = [1, 0, .. new byte[60_000]];
+        var large = Enumerable.Range(0, 20).Select(key => new StoredReminder("far", $"{key}")).ToList();
+        Journal.Apply(new ChangeReminders(ReminderEdit.Encode(large.Select(
+            one => new ReminderEdit(ReminderAction.ScheduleKnown, one with { Message = payload })))));
+        var crashing = large.Select(one => new MessageEdit(MessageAction.Begin, one) { Count = 3, Run = 1 });
+        Journal.Apply(new ChangeMessages(MessageEdit.Encode(crashing), NodeTime: 0));
+
+        Journal.Apply(new ClaimReminders(DirectJournal.Name("far"), NodeTime: 1, 500, 1, 1));
+        Assert.Equal(5, List(MessageState.Parked).Count);
+        Operate(messages => messages.RetryAllAsync(new() { State = MessageState.Pending }));
+
+        var retries = Commands.OfType<ChangeMessages>().Select(one => MessageEdit.ReadAll(one.Edits.Span));
+        Assert.Equal([5, 5, 5], retries.Select(edits => edits.Count));
     }
 
     [Fact]

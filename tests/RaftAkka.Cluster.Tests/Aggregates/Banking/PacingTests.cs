@@ -107,6 +107,19 @@ public sealed class PacingTests : BankTest
     }
 
     [Fact]
+    public void A_message_keeps_its_turn_while_its_recipient_runs_another_handler()
+    {
+        Options.Limit<CheckedCredit>(concurrent: 2, perSecond: 1);
+        Check = _ => DelayAsync(seconds: Checks.Count == 1 ? 9 : 0);
+        Pay("ann", ["busy"], isChecked: true);
+        Pay("cy", ["busy", .. Buyers(30)], isChecked: true);
+
+        Pass(seconds: 10);
+
+        Assert.Equal(2, Checks.Count(check => check.Context.Id == "busy"));
+    }
+
+    [Fact]
     public void A_failing_message_frees_its_place_and_its_retry_is_paced_too()
     {
         Options.Limit<CheckedCredit>(concurrent: 1, perSecond: 10);
