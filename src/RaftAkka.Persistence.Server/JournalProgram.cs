@@ -43,6 +43,7 @@ internal static class JournalProgram
                 groups.Backup(), BackupsVerbs.Make(console, Name, machine, groups.TakeBackups()),
                 new RestoreVerb(console).Make(), DirectoryVerbs.Recover(console),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
+                new MessageVerbs(console).Make(),
                 new ProjectionVerbs(console).Make(), new ViewVerbs(console).Make(),
                 new CatalogVerbs(console).Make(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),

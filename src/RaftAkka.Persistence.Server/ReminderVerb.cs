@@ -79,6 +79,7 @@ internal sealed class ReminderVerb(ToolConsole console)
             + "interval, unacknowledged attempts, manifest and payload. 'reminders cancel RECIPIENT [KEY]' "
             + "cancels all of the recipient's reminders, or only those with the given key. The pending "
             + "messages from aggregates are stored as reminders, whose keys begin with $from/. "
+            + "To act on one of them, use the command 'messages'. "
             + "A cancel without a key also drops them, unless you pass --keep-messages. To list "
             + "reminders, you do not need to know the cluster's name. The name is checked only if you give "
             + "one with --cluster or in the --config file. Exit status 0: done; 1: no journal, or nothing to "
@@ -137,14 +138,15 @@ internal sealed class ReminderVerb(ToolConsole console)
             await canceler.CancelByKeyAsync(Select(run, recipient, key));
 
         var (canceled, messages) = (canceler.Count, canceler.MessageCount);
+        var noun = key is not null && MessageKeys.IsMessage(key) ? "message" : "reminder";
         if (canceled == 0)
             throw ToolException.Failed(
-                $"'{MessageText.Line(recipient)}' has no reminder"
+                $"'{MessageText.Line(recipient)}' has no {noun}"
                 + $"{(key is null ? "" : $" with the key '{MessageText.Line(key)}'")}.{Hint(recipient)}");
 
         console.Out.WriteLine(run.IsJson
             ? JsonSerializer.Serialize(new { canceled }, JsonSerializerOptions.Web)
-            : $"Canceled {canceled} {(canceled == 1 ? "reminder" : "reminders")}"
+            : $"Canceled {canceled} {noun}{(canceled == 1 ? "" : "s")}"
                 + (messages == 0 ? "." : $", including {messages} message{(messages == 1 ? "" : "s")}."));
         return ExitCode.Done;
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
@@ -59,13 +60,19 @@ internal sealed class OverdueReminders(
         var name = followed.Name();
         var current = await journal.ListRemindersAsync(name, 1, token).FirstOrDefaultAsync(token)
             .ConfigureAwait(false);
-        if (current is not null && current.Token == followed.Token && current.Due == followed.Due)
+        if (current is not null && current.Token == followed.Token && current.Due == followed.Due
+            && !await IsKeptWaitingAsync(current, token).ConfigureAwait(false))
             return current;
 
         lock (_following)
             if (ReferenceEquals(_followed, followed)) _followed = null;
         return null;
     }
+
+    // The sender's oldest message decides for its later ones. The answer also tells of a pause.
+    private async Task<bool> IsKeptWaitingAsync(StoredReminder reminder, CancellationToken token) =>
+        await journal.QueryAsync(new ReadMessages(reminder.SenderPrefix(), 1), token).ConfigureAwait(false)
+            is [{ Status.IsKeptWaiting: true }];
 
     private async Task<List<StoredReminder>> SearchAllAsync(long before, CancellationToken token)
     {

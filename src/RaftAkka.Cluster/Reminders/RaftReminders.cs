@@ -5,6 +5,7 @@ using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
@@ -31,7 +32,8 @@ public sealed class RaftReminders : IExtension
         };
 
         var overdue = new OverdueReminders(journal, Store.Clock, () => Recipients!.Queues());
-        Monitor = new ReminderMonitor(system.Name, overdue, Store, Settings);
+        Deliveries = new DeliveryReader(journal, Store.Clock, () => Recipients!.Queues());
+        Monitor = new ReminderMonitor(system.Name, overdue, Deliveries, Store, Settings);
         Recipients = new(
             system, (queue, send) => new ReminderDelivery(queue, send, Store, Settings, log), overdue.Report);
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
@@ -53,6 +55,8 @@ public sealed class RaftReminders : IExtension
     internal ReminderSettings Settings { get; }
 
     internal ReminderStore Store { get; }
+
+    internal DeliveryReader Deliveries { get; }
 
     internal LocalRecipients Recipients { get; }
 

@@ -1,19 +1,22 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Reminders;
 
-/// <summary>Shows the oldest overdue reminder in a gauge and in a health check.</summary>
+/// <summary>Shows what is overdue, parked or paused, in gauges and in a health check.</summary>
 /// <param name="system">The name of the actor system.</param>
-/// <param name="overdue">Finds that reminder.</param>
+/// <param name="overdue">Finds the oldest overdue reminder.</param>
+/// <param name="deliveries">Reads what is parked or paused.</param>
 /// <param name="store">Has the time of reminders.</param>
 /// <param name="settings">Has their back-off.</param>
 internal sealed class ReminderMonitor(
-    string system, OverdueReminders overdue, ReminderStore store, ReminderSettings settings)
+    string system, OverdueReminders overdue, DeliveryReader deliveries, ReminderStore store,
+    ReminderSettings settings)
 {
     public const string HealthCheckName = "raft-reminders";
 
@@ -29,6 +32,7 @@ internal sealed class ReminderMonitor(
         "raft.reminder.overdue", () => Latest.Values, "s",
         "The time since the oldest unacknowledged reminder was due.");
 
+    private readonly MessageGauges _messages = new(system);
     private volatile bool _isStopped;
 
     /// <summary>Keeps the gauge current, while something collects it.</summary>
@@ -36,18 +40,21 @@ internal sealed class ReminderMonitor(
     {
         while (!_isStopped)
         {
-            var isCollected = Gauge.Enabled;
-            if (isCollected) await MeasureAsync().ConfigureAwait(false);
+            var isCollected = Gauge.Enabled || MessageGauges.AreCollected;
+            if (Gauge.Enabled) await MeasureAsync().ConfigureAwait(false);
             else Latest.TryRemove(this, out _);
+            if (MessageGauges.AreCollected) await CountMessagesAsync().ConfigureAwait(false);
+            else _messages.Clear();
             await store.DelayAsync(isCollected ? LookInterval : IdleInterval, default).ConfigureAwait(false);
         }
 
-        Latest.TryRemove(this, out _);
+        Stop();
     }
 
     public void Stop()
     {
         _isStopped = true;
+        _messages.Clear();
         Latest.TryRemove(this, out _);
     }
 
@@ -57,8 +64,10 @@ internal sealed class ReminderMonitor(
         try
         {
             var oldest = await LookAsync(token).ConfigureAwait(false);
-            return oldest is not null && LatenessOf(oldest) > LatenessMax
-                ? HealthCheckResult.Degraded(Describe(oldest))
+            var late = oldest is not null && LatenessOf(oldest) > LatenessMax ? Describe(oldest) : null;
+            var held = DeliveryFindings.TextOf(await ReadDeliveriesAsync(token).ConfigureAwait(false));
+            return (late ?? held) is not null
+                ? HealthCheckResult.Degraded($"{held} {late}".Trim())
                 : HealthCheckResult.Healthy("No reminder is overdue by more than a minute.");
         }
         catch (Exception e) when (!token.IsCancellationRequested)
@@ -73,17 +82,37 @@ internal sealed class ReminderMonitor(
 
     private string Describe(StoredReminder oldest)
     {
-        var cure = oldest.Attempts == 0
+        var cure = oldest.CountedAttempts == 0
             ? "No node has tried to send it. Check that a node has its recipient, and that the recipient "
-                + "acknowledges the reminders before it."
-            : $"It is not acknowledged after attempt {oldest.Attempts}. Check that a node has its "
+                + "acknowledges those before it."
+            : $"It is not acknowledged after attempt {oldest.CountedAttempts}. Check that a node has its "
                 + "recipient, and that the recipient acknowledges it. If its handler or its delivery fails, "
                 + "one node's log has the cause.";
-        if (MessageKeys.IsMessage(oldest.Key))
-            cure = $"A wrong clock, here or at its sender, counts as lateness, too. {cure}";
-        return $"The oldest overdue reminder is {(long)LatenessOf(oldest).TotalSeconds} s late: "
-            + $"{ReminderText.Of(oldest)}. {cure} Or run 'raftakka-journal reminders cancel RECIPIENT KEY', "
-            + "with the key in single quotes, which loses its effect for good.";
+        var isMessage = MessageKeys.IsMessage(oldest.Key);
+        if (isMessage) cure = $"A wrong clock, here or at its sender, counts as lateness, too. {cure}";
+        var (noun, verb) = isMessage ? ("message", "messages drop") : ("reminder", "reminders cancel");
+        return $"The oldest overdue {noun} is {(long)LatenessOf(oldest).TotalSeconds} s late: "
+            + $"{ReminderText.Of(oldest)}. {cure} Or run `{MessageAdvice.Command(verb, oldest)}`, which "
+            + "loses its effect for good.";
+    }
+
+    private async Task CountMessagesAsync()
+    {
+        try
+        {
+            _messages.Show(await ReadDeliveriesAsync(CancellationToken.None).ConfigureAwait(false));
+        }
+        catch (Exception)
+        {
+            _messages.Clear();   // The health check has the cause.
+        }
+    }
+
+    private async Task<Deliveries> ReadDeliveriesAsync(CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(LookTimeout);
+        return await deliveries.ReadAsync(limit.Token).ConfigureAwait(false);
     }
 
     private async Task MeasureAsync()

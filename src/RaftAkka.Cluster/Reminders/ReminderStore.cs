@@ -169,9 +169,10 @@ internal sealed class ReminderStore(
         }
         catch (Exception e)
         {
+            var (part, end) = MessageKeys.IsMessage(stored.Key) ? ("content", "drop") : ("message", "cancel");
             throw new SerializationException(
-                $"This node cannot read the message of {ReminderText.Of(stored)}. It stays pending. Restore "
-                + $"its type and serializer, or cancel it: {MessageText.Line(e.Message)}", e);
+                $"This node cannot read the {part} of {ReminderText.Of(stored)}. It stays pending. Restore "
+                + $"its type and serializer, or {end} it: {MessageText.Line(e.Message)}", e);
         }
     }
 

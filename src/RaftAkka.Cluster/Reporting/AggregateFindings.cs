@@ -70,13 +70,20 @@ internal static class AggregateFindings
             ? $"message {failure.Name} from {AggregateRoute.SenderOf(routes, pending).Text}"
             : $"reminder \"{MessageText.Line(pending.Key)}\"";
         var now = region.Services.Instance.Now().UtcTicks;
+        var when = pending.Status switch
+        {
+            { IsPaused: true } => "after the pause",
+            { Step: LaneStep.Waiting } => "when its limit allows",
+            _ => $"in {JournalFindings.Age(pending.Next - now)}",
+        };
         var lines = failure.Cause is { } cause ? $"{UserFailure.Printable(cause)}".Split('\n') : [];
         var trace = string.Join('\n', lines.Select(line => MessageText.Line(line.TrimEnd())));
         return new Finding(
             KeyOf(pending), $"The {type.Describe(id)} cannot handle the {what}",
             $"{failure.Reason} It was due {JournalFindings.Age(now - pending.Due)} ago. Attempt "
-            + $"{pending.Attempts + 1} comes in {JournalFindings.Age(pending.Next - now)}.")
+            + $"{(pending.Status?.Failures ?? pending.Attempts) + 1} comes {when}.")
         {
+            Commands = MessageAdvice.For(pending),
             Details = $"{failure.Text}\n\n{trace[..Math.Min(trace.Length, TraceLengthMax)]}".TrimEnd(),
             Aggregate = new(type.Name, id),
         };

@@ -156,7 +156,8 @@ internal sealed class AggregateLookup(
     {
         var raw = RawReminder.Of(pending);
         var facts = $"{what} {which.Text}" + (raw.Interval is { } interval ? $", every {interval}" : "")
-            + (raw.Attempts > 0 ? $", not handled after attempt {raw.Attempts}" : "");
+            + (pending.CountedAttempts is > 0 and var count ? $", not handled after attempt {count}" : "")
+            + (pending.Status is { IsParked: true } ? ", parked" : "");
         var entry = entries.Of(raw.SerializerId, raw.Manifest, raw.Payload, facts, raw.Headers);
         return entry with { Time = raw.Due, Aggregate = which.Link };
     }

@@ -23,6 +23,7 @@ internal sealed class ApplicationSurvey
         _journal = new(client, TimeProvider.System)
         {
             MaxBackoff = _reminders.Settings.MaxBackoff,
+            ParkedMax = 3,
             OwnQueues = _reminders.Recipients.Queues,
         };
     }

@@ -76,6 +76,9 @@ internal sealed record MessageStatus
     /// <summary>Whether an operator should look at it.</summary>
     public bool IsTroubled => IsParked || IsFailing;
 
+    /// <summary>Whether an operator, a limit or its handler makes it wait, so that it is not late.</summary>
+    public bool IsKeptWaiting => IsParked || IsPaused || HeldUntil > 0 || Step != LaneStep.None;
+
     public bool MayBegin => !IsParked && HeldUntil == 0 && Step != LaneStep.Waiting;
 
     public static MessageStatus Read(ref Unpacker fields) => new()

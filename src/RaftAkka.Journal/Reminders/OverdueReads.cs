@@ -14,7 +14,7 @@ namespace RaftAkka.Persistence.Reminders;
 internal sealed record ListOverdue(long DueBefore, long AttemptsMin, long Before) : JournalQuery<OverdueList>
 {
     public bool Includes(StoredReminder reminder) =>
-        reminder.Due < DueBefore || reminder.Attempts >= AttemptsMin;
+        reminder.Due < DueBefore || reminder.CountedAttempts >= AttemptsMin;
 }
 
 /// <summary>The overdue reminders of one queue.</summary>
@@ -65,6 +65,7 @@ internal static class OverdueReads
         {
             isComplete &= isWhole;
             var overdue = next.Where(row => query.Includes(row.Reminder))
+                .Where(row => !ReminderReads.IsKeptWaiting(view, row.Reminder))
                 .Select(row => ReminderReads.WithWriter(view, row)).OfType<StoredReminder>()
                 .OrderBy(reminder => reminder.Due).ToList();
             if (overdue is []) continue;

@@ -43,17 +43,33 @@ internal static class ReminderReads
     {
         var page = new ReminderPage(view);
         var next = SearchQueues(view, query.Prefix.ToArray(), query.Before).SelectMany(queue => queue.Next);
-        if (next.MinBy(row => row.Reminder.Due) is { } oldest) page.Add(oldest);
+        var late = next.OrderBy(row => row.Reminder.Due).Where(row => !IsKeptWaiting(view, row.Reminder));
+        if (late.FirstOrDefault() is { } oldest) page.Add(oldest);
         return page.Reminders;
+    }
+
+    /// <summary>Whether it waits on purpose, or behind a message of its sender that does.</summary>
+    public static bool IsKeptWaiting(IStateReader view, StoredReminder reminder)
+    {
+        if (reminder.Status is { IsKeptWaiting: true }) return true;
+        if (!MessageKeys.IsMessage(reminder.Key)) return false;
+
+        var prefix = ReminderTable.KeyOf(reminder.SenderPrefix());
+        using var rows = view.Scan(prefix, Keys.EndOf(prefix));
+        return rows.MoveNext()
+            && ReminderTable.Decode(rows.Key[1..], rows.Value).Reminder.Status is { IsKeptWaiting: true };
     }
 
     /// <summary>
     /// For each queue, the first reminders whose next attempt is before a time, and whether those are all.
+    /// It leaves out the paused queues.
     /// </summary>
     public static IEnumerable<(List<ReminderRow> Next, bool IsWhole)> SearchQueues(
         IStateReader view, byte[] prefix, long before)
     {
-        var queues = ReminderTable.FindQueues(view, prefix).FindAll(queue => queue.First.Time < before);
+        var pauses = Pauses.ReadFrom(view);
+        var queues = ReminderTable.FindQueues(view, prefix)
+            .FindAll(queue => queue.First.Time < before && !pauses.Covers(queue.Name));
         var bytesMax = Math.Clamp(AllSearchedBytesMax / Math.Max(queues.Count, 1), 1, SearchedBytesMax);
         return queues.Select(Search);
 

@@ -52,6 +52,9 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>The number of its claims since the last outcome of a run.</summary>
     public int OpenClaims => Attempts - (Status?.SettledClaims ?? 0);
 
+    /// <summary>Its failures and open claims. A claim that has ended in a wait does not count.</summary>
+    public long CountedAttempts => (long)OpenClaims + (Status?.Failures ?? 0);
+
     /// <summary>The recipient without an entity's id. Its nodes claim the reminders of that name.</summary>
     public string Queue => Recipient.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
         ? Recipient[..(slash + 1)]
@@ -59,6 +62,9 @@ internal sealed record StoredReminder(string Recipient, string Key)
 
     /// <summary>The bytes that identify it, and by which lists are sorted. UTF-8 has no 0xFF.</summary>
     public byte[] Name() => [.. Encoding.UTF8.GetBytes(Recipient), 0xFF, .. Encoding.UTF8.GetBytes(Key)];
+
+    /// <summary>The prefix of the names of its sender's messages to its recipient.</summary>
+    public byte[] SenderPrefix() => (this with { Key = MessageKeys.PrefixOf(Key) }).Name();
 
     public static StoredReminder OfName(ReadOnlySpan<byte> name)
     {

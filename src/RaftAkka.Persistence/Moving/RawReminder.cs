@@ -66,7 +66,9 @@ internal sealed record RawReminder(
     }
 
     // A copy tells records apart by this text, so the quotes in names are escaped.
-    public override string ToString() => $"the reminder \"{Escaped(Key)}\" of \"{Escaped(Recipient)}\"";
+    public override string ToString() => MessageKeys.IsMessage(Key)
+        ? $"the message \"{Escaped(Key)}\" to \"{Escaped(Recipient)}\""
+        : $"the reminder \"{Escaped(Key)}\" of \"{Escaped(Recipient)}\"";
 
     private static string Escaped(string name) => System.Text.Json.JsonEncodedText.Encode(name).Value;
 

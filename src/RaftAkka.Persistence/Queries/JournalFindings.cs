@@ -13,6 +13,7 @@ internal static class JournalFindings
 {
     public static IEnumerable<Finding> Of(JournalSurvey survey) =>
     [
+        .. DeliveryFindings.Of(survey.Deliveries),
         .. survey.Overdue.Queues.Where(IsOfRegion).Select(queue => OfQueue(queue, survey)),
         .. OfActors([.. survey.Overdue.Queues.Where(queue => !IsOfRegion(queue))], survey),
         .. survey.Projections.Select(OfProjection).OfType<Finding>(),
@@ -96,9 +97,11 @@ internal static class JournalFindings
             $"{(survey.Overdue.IsComplete ? "" : "At least ")}{queue.Count} {what} for {recipients} "
             + $"{(isOne ? "is" : "are")} overdue",
             $"{(isOne ? "It" : "The oldest")} was due {Age(survey.At.UtcTicks - oldest.Due)} ago, and "
-            + (oldest.Attempts == 0
+            + (oldest.CountedAttempts == 0
                 ? "no instance has tried to deliver it. Check that an instance runs its recipient."
-                : $"is not handled after attempt {oldest.Attempts}.")
-            + $" '{$"raftakka-journal reminders {name}".TrimEnd()}' lists all that are pending.");
+                : $"is not handled after attempt {oldest.CountedAttempts}.")
+            + (MessageKeys.IsMessage(oldest.Key) || oldest.Status is { IsFailing: true }
+                ? $" `{MessageAdvice.List(name.TrimEnd('/'))}` lists the pending messages with their errors."
+                : $" '{$"raftakka-journal reminders {name}".TrimEnd()}' lists all that are pending."));
     }
 }

@@ -16,6 +16,12 @@ internal sealed record JournalPanels(
     // The journal keeps the reports of up to a thousand stopped copies for each view.
     private const int CopiesMax = 50;
 
+    /// <summary>The number of parked messages and reminders.</summary>
+    public long Parked { get; init; }
+
+    /// <summary>Whether the deliveries to any class are paused.</summary>
+    public bool IsPaused { get; init; }
+
     public static JournalPanels Of(JournalSurvey survey) => new(
         survey.Overdue.Queues.Sum(queue => queue.Count), survey.Overdue.IsComplete,
         [.. survey.Projections.Select(one =>
@@ -24,7 +30,11 @@ internal sealed record JournalPanels(
             .Select(copy => ViewOf(copy, survey.At) with { Skipped = SkipsOf(copy.View, survey) })
             .OrderBy(view => view.Name, StringComparer.Ordinal)
             .ThenBy(view => view.Instance, StringComparer.Ordinal)],
-        [.. survey.Limits()]);
+        [.. survey.Limits()])
+    {
+        Parked = survey.Deliveries.Queues.Sum(queue => queue.Parked),
+        IsPaused = !survey.Deliveries.Pauses.IsEmpty,
+    };
 
     public static string StateOf(ProjectionStatus status) =>
         status.IsPaused ? "paused"

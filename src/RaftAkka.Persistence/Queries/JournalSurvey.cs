@@ -21,6 +21,12 @@ internal sealed record JournalSurvey(
     /// <summary>The skips of all views.</summary>
     public IReadOnlyList<ListedSkip> Skips { get; init; } = [];
 
+    /// <summary>The pauses, and the numbers of failing and parked messages.</summary>
+    public Deliveries Deliveries { get; init; } = DeliveryReader.Nothing;
+
+    /// <summary>Some of the parked messages.</summary>
+    public IReadOnlyList<StoredReminder> Parked { get; init; } = [];
+
     /// <summary>Sentences about what the survey may have missed. None of them is a problem.</summary>
     public IEnumerable<string> Limits()
     {
@@ -42,11 +48,16 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
 
     // A fail-over explains a second attempt.
     private const int AttemptsMin = 3;
+    private const int ParkedQueuesMax = 5;
 
     // Servers log what they refuse, so a refused query is not repeated for this time.
     private static readonly TimeSpan RefusalMemory = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<string, long> _forbiddenAt = [];
+    private DeliveryReader? _deliveries;
+
+    /// <summary>How many parked messages of each class it reads.</summary>
+    public int ParkedMax { get; init; }
 
     /// <summary>The queues that a role which is limited to some names may search.</summary>
     public Func<string[]> OwnQueues { get; init; } = () => [];
@@ -75,10 +86,17 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
         var views = await TryAsync("views", refused, () => journal.ListViewsAsync(token))
             .ConfigureAwait(false);
         var skips = await journal.ListSkipsAsync(views?.Marks.SkipRevision ?? 0, token).ConfigureAwait(false);
+        _deliveries ??= new(journal, clock, OwnQueues);
+        var deliveries = await _deliveries.ReadAsync(token).ConfigureAwait(false);
+        var parked = await Task.WhenAll(deliveries.Queues.Where(one => one.Parked > 0 && ParkedMax > 0)
+            .Take(ParkedQueuesMax).Select(one => _deliveries.FindParkedAsync(one.Queue, ParkedMax, token)))
+            .ConfigureAwait(false);
         return new JournalSurvey(now, overdue ?? new([], false), projections ?? [], views?.Copies ?? [])
         {
             Refused = refused,
             Skips = skips,
+            Deliveries = deliveries,
+            Parked = [.. parked.SelectMany(some => some)],
         };
     }
 

@@ -12,7 +12,7 @@ internal static class CommandGroups
         ("Read and write keys", "put get del cas list txn watch compact store"),
         ("Leases and locks", "lease lock elect"),
         ("Read the journal", "ids events snapshots last-offset"),
-        ("Manage the application's work", "reminders projections views catalog"),
+        ("Manage the application's work", "messages reminders projections views catalog"),
         ("Erase and move data", "erase purge export import"),
         ("Change a cluster", "member transfer snapshot repair"),
         ("Back up and recover", "backup backups restore inspect recover"),

@@ -35,13 +35,13 @@ public sealed class OneToolTests : IAsyncLifetime, IDisposable
         string[] reading =
         [
             "ids", "events", "snapshots account", "last-offset", "reminders", "projections list",
-            "views list", "catalog",
+            "views list", "catalog", "messages list",
         ];
         string[] refused =
         [
             "erase account", "purge", "reminders cancel orders/1", "projections pause sales",
             "views forget sums 0123456789ab", $"repair {Server}", "ids --cluster other",
-            "catalog accept 0123abcd",
+            "catalog accept 0123abcd", "messages pause", "messages retry --all",
         ];
 
         await Assert.AllAsync(reading, line => _shop.Tool.LinesAsync(line.Split(' ')));

@@ -91,16 +91,16 @@ public sealed class JournalSurveyTests : IDisposable
         var surveyor = new JournalSurveyor(_journal.Client, _clock) { OwnQueues = () => ["orders/"] };
         var queries = 0;
 
-        // The second query is that of its own queue. A refused one is not repeated.
+        // The second and sixth queries are those of its own queue. A refused one is not repeated.
         _journal.BeforeQuery = () =>
         {
-            if (++queries is 1 or 3 or 4) throw new NotPermittedException("The role is limited.");
+            if (++queries is 1 or 3 or 4 or 5) throw new NotPermittedException("The role is limited.");
         };
 
         JournalSurvey[] surveys =
             [await surveyor.ReadAsync(Start, default), await surveyor.ReadAsync(Start, default)];
 
-        Assert.Equal(5, queries);
+        Assert.Equal(8, queries);
         Assert.All(surveys, survey =>
         {
             Assert.Contains("reminder for 'orders'", Assert.Single(JournalFindings.Of(survey)).Title);

@@ -101,7 +101,7 @@ public sealed class ReminderVerbTests : Copying.Moving
             ["Canceled 1 reminder."],
             await tool.LinesAsync("reminders", "cancel", "wallet/", "--keep-messages"));
         Assert.Equal(
-            ["Canceled 1 reminder."],
+            ["Canceled 1 message."],
             await tool.LinesAsync("reminders", "cancel", "wallet/ann", "$from/a/1"));
 
         Assert.Equal(["wallet/bob"], await RecipientsAsync(listing));

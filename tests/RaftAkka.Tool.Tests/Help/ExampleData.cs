@@ -4,6 +4,7 @@ using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
@@ -47,8 +48,11 @@ internal static class ExampleData
         var all = new ViewSelection([], []).Encode();
         var report = new CopyReport("a folder", all);
         var expiry = new StoredReminder("orders/42", "expiry") { Message = [0, 0] };
+        var message = expiry with { Key = "$from/cart-7/r0000000000000002.0001" };
         JournalCommand[] commands =
         [
+            new AdoptCatalog(),
+            new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.ScheduleKnown, message)])),
             new RegisterProjection(sales, Tag: default, Workers: 1),
             new ResetProjection(sales, AfterOffset: 41),
             new RegisterView(orders, former, Token: 1),

@@ -1,5 +1,6 @@
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
@@ -148,9 +149,9 @@ internal sealed class MessageRuns(string id, EngineServices services)
     {
         var text = $"The {services.Type.Describe(id)} cannot handle the {message.Name} with the key "
             + $"\"{MessageText.Line(message.Stored.Key)}\". {reason} It comes again after a pause, and only "
-            + "its sender's later messages wait. Mend the cause. 'raftakka-journal messages' can list, "
-            + "retry, park or drop it: give it the recipient "
-            + $"\"{MessageText.Line(message.Stored.Recipient)}\" and that key, quoted for your shell."
+            + "its sender's later messages wait. Mend the cause, and run "
+            + $"`{MessageAdvice.Command("messages retry", message.Stored)}`. In place of retry, park ends "
+            + "its attempts, and drop removes it for good."
             + Spans.Mention(message.Trace);
         services.FailingMessages.Add(message.Stored, new(message.Name, reason, text, failed.Cause));
         services.Metrics.OnMessage(failed.Failure);

@@ -42,7 +42,8 @@ internal sealed class FailingMessages(JournalClient journal)
             .ConfigureAwait(false);
 
     /// <summary>
-    /// The oldest that are still pending, as the journal has them. One may be canceled, or handled elsewhere.
+    /// The oldest that are still pending, as the journal has them. One may be dropped, parked, or handled
+    /// elsewhere.
     /// </summary>
     public async IAsyncEnumerable<(StoredReminder Pending, MessageFailure Failure)> ListPendingAsync(
         [EnumeratorCancellation] CancellationToken token)
@@ -50,8 +51,10 @@ internal sealed class FailingMessages(JournalClient journal)
         foreach (var (id, (name, failure)) in _all.ToArray().OrderBy(one => one.Key.Due).Take(ChecksMax))
         {
             var found = await journal.QueryAsync(new ReadMessages(name, 1), token).ConfigureAwait(false);
-            if (found is [var pending] && (pending.Token, pending.Due) == id) yield return (pending, failure);
-            else _all.TryRemove(id, out _);
+            if (found is [{ Status: not { IsParked: true } } pending] && (pending.Token, pending.Due) == id)
+                yield return (pending, failure);
+            else
+                _all.TryRemove(id, out _);
         }
     }
 }

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
@@ -61,15 +63,37 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(JournalTimeout);
         var problems = new List<string?>();
-        foreach (var region in (await host.Regions.ConfigureAwait(false)).Values)
+        List<AggregateRegion> regions = [.. (await host.Regions.ConfigureAwait(false)).Values];
+        foreach (var region in regions)
         {
             problems.AddRange(ProblemsOf(region).Select(problem => problem.Text));
             problems.Add(await FindFailingMessageAsync(region, limit.Token).ConfigureAwait(false));
         }
 
+        problems.Add(await FindParkedOrPausedAsync(regions, limit.Token).ConfigureAwait(false));
         return string.Join(' ', problems.OfType<string>().Distinct()) is not "" and var text
             ? HealthCheckResult.Degraded(text)
             : HealthCheckResult.Healthy("No aggregate of this instance hangs, fails or is overloaded.");
+    }
+
+    private static async Task<string?> FindParkedOrPausedAsync(
+        List<AggregateRegion> regions, CancellationToken token)
+    {
+        if (regions is []) return null;
+
+        try
+        {
+            var (pauses, queues) =
+                await RaftReminders.Get(regions[0].System).Deliveries.ReadAsync(token).ConfigureAwait(false);
+            var own = regions.Select(region => region.Services.Type.Options.Region).ToHashSet();
+            return DeliveryFindings.TextOf(new(
+                pauses with { Classes = [.. pauses.Classes.Where(own.Contains)] },
+                queues.FindAll(one => own.Contains(DeliveryFindings.RegionOf(one.Queue)))));
+        }
+        catch (Exception e) when (JournalSurveyor.IsFailure(e))
+        {
+            return null;   // The check of reminders asks the same, and reports a journal that is silent.
+        }
     }
 
     private static async Task<string?> FindFailingMessageAsync(

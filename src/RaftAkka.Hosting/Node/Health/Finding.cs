@@ -12,9 +12,15 @@ internal sealed record Finding(string Key, string Title, string Text)
     /// <summary>What the page shows on request, such as a stack trace.</summary>
     public string? Details { get; init; }
 
+    /// <summary>The commands that the page offers. The reader chooses one.</summary>
+    public IReadOnlyList<FindingCommand> Commands { get; init; } = [];
+
     /// <summary>The aggregate that the page offers to look up.</summary>
     public AggregateLink? Aggregate { get; init; }
 }
+
+/// <summary>A line for a shell, and what it does.</summary>
+internal sealed record FindingCommand(string Effect, string Line);
 
 /// <summary>An aggregate, by the name of its class and its id.</summary>
 internal sealed record AggregateLink(string Name, string Id);

@@ -35,14 +35,16 @@ export class Findings {
 class Entry {
   #title = create('h3');
   #text = create('p');
+  #commands = create('div');
+  #drawnCommands = '[]';
   #link = create('a', {}, 'Look up this aggregate');
   #instances = create('span');
   #trace = create('pre');
   #details = create('details', {}, create('summary', {}, 'Details'), this.#trace);
-  item = create('li', {}, this.#title, this.#text, create('p', { className: 'origin' }, this.#link, this.#instances), this.#details);
+  item = create('li', {}, this.#title, this.#text, this.#commands, create('p', { className: 'origin' }, this.#link, this.#instances), this.#details);
 
   // A server is in both groups of an application, which may say the same about it.
-  draw({ title, instances = [], details, aggregate }, texts) {
+  draw({ title, instances = [], commands = [], details, aggregate }, texts) {
     setText(this.#title, title);
     setText(this.#text, [...new Set(texts)].join(' '));
     setText(this.#instances, instances.length > 0 ? `Reported by ${instances.join(', ')}` : '');
@@ -50,5 +52,15 @@ class Entry {
     this.#details.hidden = !details;
     this.#link.hidden = !aggregate;
     if (aggregate) this.#link.href = linkTo(aggregate);
+    this.#drawCommands(commands);
+  }
+
+  // Each command has its own box, so that nobody copies all at once. Unchanged boxes keep the reader's selection.
+  #drawCommands(commands) {
+    const text = JSON.stringify(commands);
+    if (text === this.#drawnCommands) return;
+
+    this.#drawnCommands = text;
+    this.#commands.replaceChildren(...commands.flatMap(({ effect, line }) => [create('p', { className: 'origin' }, `${effect}:`), create('pre', {}, line)]));
   }
 }

@@ -124,7 +124,9 @@ function* tilesOf({ instances, journal, findings }) {
   const [overdue, failing] = [journal.overdue, findings.filter(({ key }) => key.startsWith('message/')).length];
   const messages = overdue > 0 ? `${journal.isOverdueExact ? '' : 'at least '}${whole.format(overdue)} overdue`
     : failing > 0 ? `${failing} failing` : journal.isOverdueExact ? 'none overdue' : 'none found overdue';
-  yield ['Messages, reminders', messages, overdue + failing > 0 ? 'warning' : ''];
+  const held = [journal.isPaused && 'paused', journal.parked > 0 && `${whole.format(journal.parked)} parked`].filter(Boolean).join(', ');
+  if (held) yield ['Messages, reminders', held, 'warning', messages];
+  else yield ['Messages, reminders', messages, overdue + failing > 0 ? 'warning' : ''];
 
   for (const [title, kind, rows] of [['Projections', 'projection', journal.projections], ['Views', 'view', journal.views]]) {
     const names = [...new Set(rows.map(row => row.name))];

@@ -64,7 +64,7 @@ public sealed class TelemetryTests : CopyTest
         Assert.All([command, message], span => Assert.Equal("exception", span.Events.Single().Name));
         Assert.Matches($"{command.TraceId}", Services.Warnings.FindRecent(LogId.AggregateHandlerFailed));
         Assert.Matches(
-            $"\"cart/bob\" and that key.*{Ended("cart Give").Single().TraceId}",
+            $"retry cart/bob '.*{Ended("cart Give").Single().TraceId}",
             End(Services.FailingMessages.FindPendingAsync(default)));
     }
 

@@ -1,0 +1,54 @@
+using RaftAkka.Hosting.Health;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Persistence.Queries;
+
+/// <summary>
+/// Describes what is paused or parked, for health checks and pages. It names regions, but no id, key or
+/// error. It names no actor either, because an actor's name may contain a user's id.
+/// </summary>
+internal static class DeliveryFindings
+{
+    public static IEnumerable<Finding> Of(Deliveries deliveries)
+    {
+        const string Waits = "Commands go on, and new messages wait in the journal.";
+        var (pauses, queues) = deliveries;
+        if (pauses.IsAll)
+            yield return new(
+                "paused", "All messages, reminders and projections are paused",
+                $"{Waits} `{MessageAdvice.Command("messages resume")}` ends the pause.");
+
+        foreach (var name in pauses.Classes.Select(name => RegionOf(name, queues)).Distinct())
+            yield return new(
+                $"paused/{name}", $"The messages and reminders for {Describe(name)} are paused",
+                name is "" ? $"{Waits} `{MessageAdvice.List("")}` names the pauses."
+                : $"{Waits} `{MessageAdvice.Command("messages resume", name)}` ends the pause.");
+
+        foreach (var same in queues.Where(one => one.Parked > 0).GroupBy(one => RegionOf(one.Queue)))
+            yield return OfParked(same.Key, same.Sum(one => one.Parked));
+    }
+
+    /// <summary>The findings as sentences; null if there is none.</summary>
+    public static string? TextOf(Deliveries deliveries) =>
+        string.Join(' ', Of(deliveries).Select(one => $"{one.Title}. {one.Text}")) is not "" and var text
+            ? text
+            : null;
+
+    /// <summary>The class of a queue; empty for a named actor.</summary>
+    public static string RegionOf(string queue) => queue.EndsWith('/') ? queue[..^1] : "";
+
+    private static string RegionOf(string name, List<QueueCounts> queues) =>
+        queues.Exists(one => one.Queue == $"{name}/") ? name : "";
+
+    private static string Describe(string region) =>
+        region is "" ? "some named actors" : $"'{MessageText.Line(region)}'";
+
+    private static Finding OfParked(string region, long count) => new(
+        $"parked/{region}",
+        count == 1
+            ? $"1 message for {Describe(region)} is parked"
+            : $"{count} messages for {Describe(region)} are parked",
+        "A parked message gets no attempt until you retry it, and its sender's later messages wait. "
+        + $"`{MessageAdvice.List(region, "parked")}` lists each with its error.");
+}

@@ -1,0 +1,57 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using RaftAkka.Hosting.Health;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Queries;
+
+/// <summary>
+/// Writes commands of the verb <c>messages</c> that an operator can paste into bash or zsh. Ids and keys come
+/// from an application's users, so none of their characters may reach the shell unquoted.
+/// </summary>
+internal static class MessageAdvice
+{
+    private static readonly SearchValues<char> Plain =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:-");
+
+    /// <param name="verb">The words after the tool's name, such as <c>messages park</c>.</param>
+    /// <param name="arguments">Any texts.</param>
+    public static string Command(string verb, params string[] arguments) => string.Join(' ', [
+        $"raftakka-journal {verb}{(arguments.Any(one => one.StartsWith('-')) ? " --" : "")}",
+        .. arguments.Select(Quote),
+    ]);
+
+    public static string Command(string verb, StoredReminder message) =>
+        Command(verb, message.Recipient, message.Key);
+
+    /// <param name="className">Empty for all classes.</param>
+    /// <param name="state">Empty for all states.</param>
+    public static string List(string className, string state = "") => Command("messages list")
+        + (className is "" ? "" : $" --class{(className.StartsWith('-') ? '=' : ' ')}{Quote(className)}")
+        + (state is "" ? "" : $" --state {state}");
+
+    /// <summary>What an operator can do with a failing or parked message.</summary>
+    public static List<FindingCommand> For(StoredReminder message)
+    {
+        List<FindingCommand> all = [new("Run it now", Command("messages retry", message))];
+        if (message.Status is not { IsParked: true })
+            all.Add(new("Keep it, and end its attempts", Command("messages park", message)));
+        all.Add(new("Remove it, which loses its effect for good", Command("messages drop", message)));
+        return all;
+    }
+
+    public static string Quote(string word) =>
+        word is not "" && !word.AsSpan().ContainsAnyExcept(Plain) ? word
+        : word.EnumerateRunes().Any(IsHidden) ? $"$'{string.Concat(word.EnumerateRunes().Select(Escape))}'"
+        : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    // A terminal or a clipboard would change these. A backtick would end the command within a sentence.
+    private static bool IsHidden(Rune rune) => rune.Value == '`' || Rune.GetUnicodeCategory(rune)
+        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
+        or UnicodeCategory.ParagraphSeparator || (Rune.IsWhiteSpace(rune) && rune.Value != ' ');
+
+    private static string Escape(Rune rune) => IsHidden(rune) || rune.Value is '\'' or '\\' or '!'
+        ? string.Concat(Encoding.UTF8.GetBytes($"{rune}").Select(one => $@"\x{one:x2}"))
+        : $"{rune}";
+}
