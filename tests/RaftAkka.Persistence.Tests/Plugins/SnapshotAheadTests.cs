@@ -105,7 +105,8 @@ public sealed class SnapshotAheadTests : IAsyncLifetime, IDisposable
 
     public Task InitializeAsync()
     {
-        _application = Start(At(_folder.Path));
+        // The newest feature level brings the strict rules at once.
+        _application = Start($"{At(_folder.Path)}hold-feature-level = on");
         return Task.CompletedTask;
     }
 
