@@ -133,8 +133,16 @@ internal sealed class MessageVerbs(ToolConsole console)
         return run.Format(
             new
             {
-                one.Recipient, one.Key, one.Type, state, one.Failures, lastErrorTime = time, one.LastError,
-                one.Sender, due = one.Due.UtcDateTime, nextAttempt = one.NextAttempt?.UtcDateTime,
+                one.Recipient,
+                one.Key,
+                one.Type,
+                state,
+                one.Failures,
+                lastErrorTime = time,
+                one.LastError,
+                one.Sender,
+                due = one.Due.UtcDateTime,
+                nextAttempt = one.NextAttempt?.UtcDateTime,
             },
             one.Recipient, one.Key, one.Type, state, one.Failures, (object?)time ?? "", one.LastError ?? "");
     }

@@ -9,7 +9,6 @@ using RaftAkka.Cluster.Rollout;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Queries;

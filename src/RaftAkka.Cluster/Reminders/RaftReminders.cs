@@ -3,7 +3,6 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;

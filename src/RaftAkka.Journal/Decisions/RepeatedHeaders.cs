@@ -19,7 +19,7 @@ internal static class RepeatedHeaders
         return fields.ToArray();
     }
 
-    /// <exception cref="InvalidDataException">The bytes are damaged, or the decision is too large.</exception>
+    /// <exception cref="InvalidDataException">They are damaged, or the decision is too large.</exception>
     public static (byte[] Decision, byte[] Headers) Unpack(ReadOnlySpan<byte> packed)
     {
         var fields = new Unpacker(packed);

@@ -1,5 +1,4 @@
 using System.Reflection;
-using RaftAkka.Typed;
 using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 

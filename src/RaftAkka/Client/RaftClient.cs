@@ -9,7 +9,6 @@ using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Client;
 

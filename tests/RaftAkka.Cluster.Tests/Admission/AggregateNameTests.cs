@@ -60,7 +60,7 @@ public sealed class AggregateNameTests : ReleaseTest
         await RunAsync(First, async first =>
         {
             await FillAsync("line-7")(first);
-            await Till.StoreAsync(first.System, "purse-till-1", new Filled());
+            await Tills.StoreAsync(first.System, "purse-till-1", new Filled());
         });
 
         var refusal = await RefuseAsync(First.With<Safe>("purse-line"));

@@ -64,7 +64,10 @@ internal sealed class Till : ReceivePersistentActor
     }
 
     public override string PersistenceId { get; }
+}
 
+internal static class Tills
+{
     public static Task<long> StoreAsync(ActorSystem system, string id, object stored) =>
         system.ActorOf(Props.Create<Till>(id)).Ask<long>(stored, Patience.Limit);
 }

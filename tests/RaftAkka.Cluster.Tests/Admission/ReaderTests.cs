@@ -67,7 +67,7 @@ public sealed class ReaderTests : ReleaseTest
         await using var running = await StartAsync(Plain with { Lacks = typeof(Filled) });
         await running.Host.AwaitHealthAsync("raft-cluster", Healthy);
         var (projections, handled) = (RaftProjections.Get(running.System), 0);
-        await Till.StoreAsync(running.System, "other", new ToppedUp());
+        await Tills.StoreAsync(running.System, "other", new ToppedUp());
 
         projections.Start(
             "sums", (_, _) => Task.FromResult(Interlocked.Increment(ref handled)),
@@ -84,7 +84,7 @@ public sealed class ReaderTests : ReleaseTest
     }
 
     private static Func<Instance, Task> StoreAsync(object stored) =>
-        instance => Till.StoreAsync(instance.System, "till", stored);
+        instance => Tills.StoreAsync(instance.System, "till", stored);
 
     private static async Task<int> CountRowsAsync(Instance instance)
     {

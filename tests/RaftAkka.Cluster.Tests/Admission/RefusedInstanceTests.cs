@@ -14,7 +14,6 @@ using RaftAkka.Cluster.Tests.Lifetime;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Testing;
 using RaftAkka.TestKit;
 using RaftAkka.Tool.Up;
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
@@ -95,7 +94,7 @@ public sealed class RefusedInstanceTests : ReleaseTest
     {
         var stored = 0L;
         Action<AkkaConfigurationBuilder> seed = akka => akka.WithActors(async (system, _) =>
-            stored = await Till.StoreAsync(system, "till", new Filled()));
+            stored = await Tills.StoreAsync(system, "till", new Filled()));
         Action<AkkaConfigurationBuilder> project =
             akka => akka.WithProjection("sums", (_, _) => Task.CompletedTask);
         await RunAsync(
@@ -124,7 +123,7 @@ public sealed class RefusedInstanceTests : ReleaseTest
         var refused = await StartAtAsync(0, Renamed with { HasDefaultTimeouts = true });
         var errors = new Recorder(refused.System);
         refused.System.EventStream.Subscribe(errors, typeof(Error));
-        var recovery = Till.StoreAsync(refused.System, "till", new Filled());
+        var recovery = Tills.StoreAsync(refused.System, "till", new Filled());
         var second = await StartAtAsync(1, First);
         Assert.Equal(2, await second.Of<Purse>().ExecuteAsync("ann", new Fill()));
         Instance[] serving = [second, await StartAtAsync(2, First)];
@@ -169,7 +168,7 @@ public sealed class RefusedInstanceTests : ReleaseTest
         });
         await oldest.Host.AwaitHealthAsync("raft-cluster", Healthy);
         var other = await StartAsync(plain, cluster => cluster.Servers.Add(server));
-        await Till.StoreAsync(other.System, "till", new Filled());
+        await Tills.StoreAsync(other.System, "till", new Filled());
         var projections = RaftProjections.Get(other.System);
         projections.Start("sums", (_, _) => Task.CompletedTask, new() { EventTypes = [typeof(Filled)] });
         await projections.GetStatusAsync("sums");

@@ -6,10 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Tests.Aggregates.Releases;
 using RaftAkka.Hosting;
-using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.TestKit;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Cluster.Tests.Catalog;
 

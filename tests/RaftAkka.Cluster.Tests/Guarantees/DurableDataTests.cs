@@ -7,7 +7,6 @@ using Akka.Event;
 using Akka.Hosting;
 using RaftAkka.Cluster.Lifetime;
 using RaftAkka.Cluster.Projections;
-using RaftAkka.Hosting.Health;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;

@@ -346,7 +346,9 @@ internal static class Odd
 
     public sealed record Varying
     {
+#pragma warning disable CA1859 // The interface hides the source from the check.
         private static readonly ISource Source = new Counting();
+#pragma warning restore CA1859
 
         public Guid Id { get; init; } = Guid.NewGuid();
 

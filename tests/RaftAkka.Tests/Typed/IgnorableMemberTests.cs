@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using RaftAkka.Typed;
-using RaftAkka.Typed.Json;
 using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Tests.Typed;

@@ -30,12 +30,13 @@ public sealed class WalletList(DbContextOptions<WalletList> options) : DbContext
 
 public sealed class WalletRows : IViewHandler<WalletList>
 {
-    public async Task HandleAsync(EventEnvelope envelope, WalletList list, CancellationToken token)
+    public async Task HandleAsync(
+        EventEnvelope envelope, WalletList list, CancellationToken cancellationToken)
     {
         var id = envelope.PersistenceId["wallet-".Length..];
 
         // If the model had a global query filter, this would have to be a query with IgnoreQueryFilters.
-        var row = await list.Wallets.FindAsync([id], token)
+        var row = await list.Wallets.FindAsync([id], cancellationToken)
             ?? list.Add(new WalletRow { Id = id, Tenant = Tenants.TenantOf(id) }).Entity;
         if (envelope.Event is Deposited deposited) row.Balance += deposited.Amount;
         if (envelope.Event is Withdrawn withdrawn) row.Balance -= withdrawn.Amount;

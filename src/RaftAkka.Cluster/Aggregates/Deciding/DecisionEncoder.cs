@@ -152,7 +152,7 @@ internal readonly struct DecisionEncoder(
             if (message.Length > JournalLimits.ReminderBytesMax)
                 throw new ArgumentException(
                     $"A message or reminder has {message.Length} bytes with its headers; the limit is "
-                    + $"{JournalLimits.ReminderBytesMax}. Make it smaller, or shorten them with WithHeaders.");
+                    + $"{JournalLimits.ReminderBytesMax}. Make it smaller, or cut them with WithHeaders.");
             edits[at] = edits[at] with { Reminder = reminder with { Message = message } };
         }
 

@@ -15,7 +15,6 @@ using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosting.Runtime;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Telemetry;
 

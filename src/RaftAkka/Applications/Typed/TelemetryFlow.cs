@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Reflection;
 using System.Reflection.Emit;
@@ -20,6 +21,7 @@ internal sealed class TelemetryFlow(
     private const int DepthMax = 3;
 
     // The methods of these types put an argument only into their result.
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "It only names the clocks, and reads none.")]
     private static readonly Type[] Calculators =
     [
         typeof(DateTime), typeof(DateTimeOffset), typeof(TimeSpan), typeof(Stopwatch), typeof(TimeProvider),

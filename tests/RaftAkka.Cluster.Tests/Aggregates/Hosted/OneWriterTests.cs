@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Testing;

@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Projections;
-using RaftAkka.Cluster.Tests.Entities;
 using RaftAkka.Testing.Disks;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 

@@ -8,7 +8,7 @@ using RaftAkka.Persistence.Storage;
 
 namespace RaftAkka.Compatibility;
 
-/// <summary>A catalog with a class, its shape and an accepted change, in the checkpoint and in the log.</summary>
+/// <summary>A catalog with a class, its shape and an accepted change: in checkpoint and log.</summary>
 internal static class WithCatalog
 {
     private static readonly byte[] Id = "wallet-anna"u8.ToArray();
