@@ -27,8 +27,10 @@ public sealed class PurgeTests : IDisposable
     [Fact]
     public async Task An_embedded_server_forgets_deleted_and_erased_bytes_and_keeps_all_others()
     {
-        await using (var first = Start(At(_folder["n1"]))) await WriteSecretsAsync(first);
-        await using (var application = Start(At(_folder["n1"])))
+        // RocksDB's manifest has each table's last key. Without a catalog, that is the tag's.
+        var settings = $"{At(_folder["n1"])}hold-feature-level = on";
+        await using (var first = Start(settings)) await WriteSecretsAsync(first);
+        await using (var application = Start(settings))
         {
             var persistence = RaftPersistence.Get(application.System);
             await application.WriteAsync("kept", "Aq9Zx2Cv7B", "stays");
