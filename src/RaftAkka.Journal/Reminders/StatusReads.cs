@@ -27,7 +27,7 @@ internal static class StatusReads
             new QueueCounts(queue.Name, queue.Failing, queue.Parked, queue.Lanes.Sum(lane => lane.Waiting))));
 
     /// <summary>
-    /// A recipient goes on to its sender's next messages without a claim, so it has to learn of a pause.
+    /// A recipient handles a sender's next messages without a claim, so it has to learn of a pause.
     /// </summary>
     public static List<StoredReminder> MarkIfPaused(List<StoredReminder> messages, IStateReader view) =>
         messages is [var first, ..] && Pauses.ReadFrom(view).Covers(first.Queue)

@@ -24,7 +24,7 @@ internal sealed record Flood(int Events, int Messages = 0) : ICommand;
 /// <summary>Stores, sends and schedules in the name of another user, or of none.</summary>
 internal sealed record Offer(string? User) : ICommand;
 
-/// <summary>Adds its sender as an item, and then goes on as a message, and as a reminder.</summary>
+/// <summary>Adds its sender as an item, and is then sent again as a message and as a reminder.</summary>
 internal sealed record Trace(int Hops) : ICommand;
 
 /// <summary>Cancels a reminder, and sends a message that no aggregate gets.</summary>
