@@ -26,11 +26,15 @@ internal sealed class DeployRun(CounterService service, int ids, TimeSpan period
         {
             var run = new DeployRun(service, ids, period);
             await HistoryFill.RunAsync(service, run._callers, ids, events);
-            var (second, third) = (Rebuild(Current, builds["second"]), Rebuild(Current, builds["third"]));
-            var same = await run.RestartAsync("the same build", Current);
-            var other = await run.RestartAsync("a new build", second);
-            other += await run.RestartAsync("a new build", third);
-            same += await run.RestartAsync("the same build", third);
+
+            // The fill's files and caches make the first restart differ from all later ones.
+            await run.RestartAsync("the first restart, which does not count", Current);
+            var (build, same, other) = (Current, 0.0, 0.0);
+            foreach (var (at, isNew) in ((bool[])[false, true, true, false, true, false]).Index())
+                if (isNew)
+                    other += await run.RestartAsync("a new build", build = Rebuild(Current, builds[$"{at}"]));
+                else
+                    same += await run.RestartAsync("the same build", build);
             Console.WriteLine($"A new build keeps {other / same:F2} of the same build's rate.");
         });
     }
