@@ -72,8 +72,11 @@ internal sealed class RefundsPart(MessageCluster cluster)
         while (await timer.WaitForNextTickAsync() && !work.IsCompleted);
 
         await work;
-        var sorted = (await Task.WhenAll(purchases)).Order().ToList();
-        return sorted[(sorted.Count - 1) * 99 / 100];
+        var sorted = (await Task.WhenAll(purchases)).Index().OrderBy(one => one.Item).ToList();
+        var slowest = sorted[((sorted.Count - 1) * 99 / 100)..];
+        MessageCluster.Say("the slowest purchases: " + string.Join(", ", slowest.OrderBy(one => one.Index)
+            .Select(one => $"{one.Item:0} ms at {(one.Index * PurchaseInterval).TotalSeconds:0.0} s")));
+        return slowest[0].Item;
     }
 
     private async Task<double> BuyAsync(int number)
