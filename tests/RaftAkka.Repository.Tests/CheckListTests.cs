@@ -33,7 +33,6 @@ public sealed partial class CheckListTests
 
     private static readonly Dictionary<string, string> OtherPrograms = new()
     {
-        ["tests/benchmarks/RaftAkka.Persistence.Benchmarks"] = "It measures.",
         ["tests/campaigns/RaftAkka.Etcd.Differential"] = "It is a part of tests/campaigns/etcd/run.sh.",
         ["tests/RaftAkka.Fuzzing"] = "It is a part of fuzz.sh.",
         ["tests/campaigns/mutation"] = "It is a part of mutate.sh.",
