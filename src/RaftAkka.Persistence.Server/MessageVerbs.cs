@@ -268,7 +268,7 @@ internal sealed class MessageVerbs(ToolConsole console)
             : $"the messages and reminders for '{MessageText.Line(name)}'";
         Write(
             run, new { @class = name, done = isPaused ? "paused" : "resumed" },
-            isPaused ? $"Paused {what}. Running handlers finish." : $"Ended the pause of {what}.");
+            isPaused ? $"Paused {what}. Running handlers finish." : $"Ended any pause of {what}.");
         if (!isPaused) await WarnOfPausesAsync(run, className: null);
         return ExitCode.Done;
     }

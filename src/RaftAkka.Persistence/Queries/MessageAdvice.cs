@@ -34,7 +34,8 @@ internal static class MessageAdvice
     /// <summary>What an operator can do with a failing or parked message.</summary>
     public static List<FindingCommand> For(StoredReminder message)
     {
-        List<FindingCommand> all = [new("Run it now", Command("messages retry", message))];
+        var risk = message.Status?.Error == MessageCommands.CrashError ? ", which can end an instance" : "";
+        List<FindingCommand> all = [new($"Run it now{risk}", Command("messages retry", message))];
         if (message.Status is not { IsParked: true })
             all.Add(new("Keep it, and end its attempts", Command("messages park", message)));
         all.Add(new("Remove it, which loses its effect for good", Command("messages drop", message)));

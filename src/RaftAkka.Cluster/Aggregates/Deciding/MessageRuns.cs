@@ -32,6 +32,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
     {
         if (!messages.Exists(message => message.OpenRuns > 0)) return null;
 
+        if (messages[0].IsSuspect) WarnOfSuspect(messages[0]);
         var run = services.Scheduler.Random.NextInt64(1, long.MaxValue);
         _begun = [.. messages.Where(one => one.OpenRuns > 0).Select(one => BeginningOf(one, run))];
         var result = await services.Reports.SendAsync(_begun).ConfigureAwait(false);
@@ -157,6 +158,13 @@ internal sealed class MessageRuns(string id, EngineServices services)
         services.Metrics.OnMessage(failed.Failure);
         services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);
     }
+
+    // This comes before the run, because a process that ends can log nothing.
+    private void WarnOfSuspect(PendingMessage message) => services.Warnings.Add(
+        LogId.AggregateMessageFailed,
+        $"The {message.Name} for the {services.Type.Describe(id)} runs alone, because a process has ended "
+        + "during its handler. If this process ends too, the journal parks the message. To park it now, run "
+        + $"`{MessageAdvice.Command("messages park", message.Stored)}`.");
 
     private void WarnOfNoPace(PendingMessage message) => services.Warnings.Add(
         LogId.SettingDoubtful,
