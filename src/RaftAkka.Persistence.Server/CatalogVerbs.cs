@@ -20,7 +20,7 @@ internal sealed class CatalogVerbs(ToolConsole console)
 
     private readonly Argument<string> _code = new("CODE")
     {
-        Description = "The code in the refusal, such as 3fa9c1d2.",
+        Description = "The code in the refusal, such as 3fa9c170.",
     };
 
     public Verb Make()
@@ -30,7 +30,7 @@ internal sealed class CatalogVerbs(ToolConsole console)
             "Accepts a change for which a release of your application was refused. The refused instances "
                 + "start within seconds. The change may hide stored data or change its meaning, and you "
                 + "cannot take the acceptance back." + Statuses,
-            "raftakka-journal catalog accept --seed 127.0.0.1:4051 3fa9c1d2") { _code }
+            "raftakka-journal catalog accept --seed 127.0.0.1:4051 3fa9c170") { _code }
             .WithJournal(console, AcceptAsync);
         accept.Validators.Add(RequireOwnOptions);
         return new Verb(
@@ -75,10 +75,9 @@ internal sealed class CatalogVerbs(ToolConsole console)
     private async Task<int> AcceptAsync(VerbRun run)
     {
         var code = run.Line.GetRequiredValue(_code);
-        if (code.Length != Conflict.CodeLength || !code.All(char.IsAsciiHexDigitLower))
+        if (!Conflict.IsCode(code))
             throw ToolException.Usage(
-                $"invalid code '{MessageText.Line(code)}': expected the {Conflict.CodeLength} digits and "
-                + "small letters that the refusal names.");
+                $"invalid code '{MessageText.Line(code)}': no refusal can have it. Copy it again.");
 
         // Without a catalog nothing is refused, and the change would adopt the feature level.
         await ReadAsync(run);

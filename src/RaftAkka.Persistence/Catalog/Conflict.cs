@@ -8,16 +8,26 @@ namespace RaftAkka.Persistence.Catalog;
 /// <param name="Text">Names the type, the member, the facts and the way out.</param>
 internal sealed record Conflict(string Subject, string Text)
 {
-    public const int CodeLength = 8;
+    private const int HashLength = 6;
+    private const int CheckLength = 2;
 
     /// <summary>What an operator types to accept the change.</summary>
-    public string Code =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Subject)))[..CodeLength];
+    public string Code => WithCheck(HashOf(Subject)[..HashLength]);
+
+    /// <summary>A refused release stores nothing, so only the code's last digits can show a typo.</summary>
+    public static bool IsCode(string text) =>
+        text.Length > HashLength && text == WithCheck(text[..HashLength]);
 
     public static CatalogEntry AcceptanceOf(string code) => new($"accepted/{code}", "{}"u8.ToArray());
 
     public bool IsAcceptedIn(CatalogContent catalog) => catalog.Find(AcceptanceOf(Code).Name) is not null;
 
     public override string ToString() =>
-        $"{Text} If you mean this change, run 'raftakka-journal catalog accept {Code}'.";
+        $"{Text} If you mean this change for good, run 'raftakka-journal catalog accept {Code}' with your "
+        + "--cluster and --seed.";
+
+    private static string HashOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static string WithCheck(string hash) => hash + HashOf(hash)[..CheckLength];
 }

@@ -22,6 +22,9 @@ internal sealed class ReleaseCheck(
     // All calls of the application wait for the first verdict.
     private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>False for a mere client. It runs no handlers, so it must not count as a release.</summary>
+    public bool Records { get; init; } = true;
+
     private IReadOnlyList<ICatalogPart> Parts => field ??= createParts();
 
     /// <summary>The part for classes; null for a reader that has started after the first check.</summary>
@@ -58,7 +61,7 @@ internal sealed class ReleaseCheck(
             OnFailed(e);
         }
 
-        return false;
+        return !Records && gate.Admitted.IsCompleted;
     }
 
     // Only a conflict refuses. A failure that would recur, as during an unfinished import, proves none.
@@ -97,6 +100,7 @@ internal sealed class ReleaseCheck(
                 return null;
             }
 
+            if (!Records) break;
             if (!await TryPutAsync(catalog, entries, stop).ConfigureAwait(false)) continue;
 
             if (conflicts is not [])
@@ -137,6 +141,7 @@ internal sealed class ReleaseCheck(
         try
         {
             if (await journal.ReadCatalogAsync(stop).ConfigureAwait(false) is { } catalog) return catalog;
+            if (!Records) return null;
 
             await journal.ExecuteAsync(new AdoptCatalog(), stop).ConfigureAwait(false);
             return await journal.ReadCatalogAsync(stop).ConfigureAwait(false);

@@ -248,9 +248,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         };
         if (application.Settings.Setup.Get<DependencyResolverSetup>().HasValue)
             client.Deletes.Expect(HostedViews);
-
-        // A mere client runs no handlers, so its classes are no release.
-        if (isTool || NodeRuntime.Of(application).IsClientOnly) Release.Gate.Admit();
+        if (isTool) Release.Gate.Admit();
         else Release.Start(new JournalClient(host.Client, failure), plan);
         return new Started(host, client, plan.ReadsBack)
         {

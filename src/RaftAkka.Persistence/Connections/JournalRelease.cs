@@ -117,7 +117,10 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
         var check = new ReleaseCheck(
             journal, gate, () => parts(journal),
             conflicts => ReleaseComparison.RefusalOf(subject, conflicts) + FindFreshStart(plan),
-            Logging.GetLogger(application, typeof(ReleaseCheck)));
+            Logging.GetLogger(application, typeof(ReleaseCheck)))
+        {
+            Records = !NodeRuntime.Of(application).IsClientOnly,
+        };
 
         // It only fails when the application ends.
         await Task.Run(async () =>

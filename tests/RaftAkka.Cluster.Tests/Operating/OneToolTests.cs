@@ -41,7 +41,7 @@ public sealed class OneToolTests : IAsyncLifetime, IDisposable
         [
             "erase account", "purge", "reminders cancel orders/1", "projections pause sales",
             "views forget sums 0123456789ab", $"repair {Server}", "ids --cluster other",
-            "catalog accept 0123abcd", "messages pause", "messages retry --all",
+            "catalog accept 0123abaf", "messages pause", "messages retry --all",
         ];
 
         await Assert.AllAsync(reading, line => _shop.Tool.LinesAsync(line.Split(' ')));

@@ -12,11 +12,11 @@ public sealed class CatalogVerbTests : Copying.Moving
         var tool = JournalTool.Patient("--data", Folder["raft"]);
 
         Assert.Equal(
-            ["The change 0123abcd is accepted."], await tool.LinesAsync("catalog", "accept", "0123abcd"));
+            ["The change 0123abaf is accepted."], await tool.LinesAsync("catalog", "accept", "0123abaf"));
 
-        Assert.Contains("accepted\t0123abcd\t1\t{}", await tool.LinesAsync("catalog"));
+        Assert.Contains("accepted\t0123abaf\t1\t{}", await tool.LinesAsync("catalog"));
         Assert.Contains(
-            """{"kind":"accepted","subject":"0123abcd","offset":1,"value":{}}""",
+            """{"kind":"accepted","subject":"0123abaf","offset":1,"value":{}}""",
             await tool.LinesAsync("catalog", "--json"));
     }
 
@@ -27,7 +27,8 @@ public sealed class CatalogVerbTests : Copying.Moving
         var tool = JournalTool.Patient("--data", Folder["raft"]);
 
         await tool.FailsAsync(2, "invalid code 'Invoice'", "catalog", "accept", "Invoice");
-        await tool.FailsAsync(2, "after 'accept'", "catalog", "--json", "accept", "0123abcd");
+        await tool.FailsAsync(2, "invalid code", "catalog", "accept", "0123acaf");
+        await tool.FailsAsync(2, "after 'accept'", "catalog", "--json", "accept", "0123abaf");
 
         Assert.DoesNotContain(
             await tool.LinesAsync("catalog"), line => line.StartsWith("accepted", StringComparison.Ordinal));
@@ -40,7 +41,7 @@ public sealed class CatalogVerbTests : Copying.Moving
             await application.WriteAsync("a", "pear");
         var tool = JournalTool.Patient("--data", Folder["raft"]);
 
-        await tool.FailsAsync(1, "has no catalog", "catalog", "accept", "0123abcd");
+        await tool.FailsAsync(1, "has no catalog", "catalog", "accept", "0123abaf");
         await tool.FailsAsync(1, "has no catalog", "catalog");
     }
 }

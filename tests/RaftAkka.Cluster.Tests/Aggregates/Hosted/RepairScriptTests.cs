@@ -104,6 +104,20 @@ public sealed class RepairScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task A_script_with_a_renamed_aggregate_is_refused_and_does_not_list_no_ids()
+    {
+        await using var application = await StartAsync();
+        await application.ClientOf<Wallet>().ExecuteAsync("ann", new Deposit(1));
+        await using var script = await AggregateApplication.StartAsync(
+            Locate(0, isScript: true), services => services.AddAggregate<Wallet>("purse"));
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(
+            async () => await script.ClientOf<Wallet>().ListIdsAsync().ToListAsync());
+
+        Assert.Contains("catalog accept", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_class_that_no_instance_has_is_named()
     {
         await using var application = await StartAsync();
