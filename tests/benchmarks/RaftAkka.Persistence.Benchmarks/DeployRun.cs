@@ -27,7 +27,7 @@ internal sealed class DeployRun(CounterService service, int ids, TimeSpan period
             var run = new DeployRun(service, ids, period);
             await HistoryFill.RunAsync(service, run._callers, ids, events);
 
-            // The fill's files and caches make the first restart differ from all later ones.
+            // Only the first restart follows the fill, so it is not comparable.
             await run.RestartAsync("the first restart, which does not count", Current);
             var (build, same, other) = (Current, 0.0, 0.0);
             foreach (var (at, isNew) in ((bool[])[false, true, true, false, true, false]).Index())
