@@ -117,9 +117,12 @@ internal sealed class ShopInstances(string folder, int servers) : IAsyncDisposab
         {
             Includes = type => type.Namespace == typeof(ShopOrder).Namespace,
         };
+
+        // One server cannot lose an election, and would only wait longer for its first.
+        var elections = servers == 1 ? "{}" : PatientApplication.Elections;
         builder.Services.AddRouting().AddSingleton(Faults).AddPatientAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
-            .AddHocon(PatientApplication.Elections, HoconAddMode.Prepend)
+            .AddHocon(elections, HoconAddMode.Prepend)
             .WithTypedValues(typed)
             .WithRaftCluster(options =>
             {
