@@ -4,10 +4,13 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.JournalTesting;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Snapshots;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Up;
@@ -32,6 +35,10 @@ public sealed class DisasterTests : IDisposable
         {
             foreach (var actor in new[] { writer, saver, deleter, idle }) await SendAsync(actor, "kept");
             await SendAsync(idle, new Diary.Save("kept"), new Diary.Forget(1));
+            var journal = new JournalClient(application.Client);
+            await Within.Eventually(
+                "the catalog's last write is applied", () => journal.ReadCatalogAsync(default),
+                catalog => ClassScan.IsFinished(catalog!));
         }
 
         Copy(_folder["n1"], _folder["survivor"]);
@@ -266,6 +273,9 @@ public sealed class DisasterTests : IDisposable
     private DiaryApplication Server(string directory, string members)
     {
         var application = Start($"{At(_folder[directory])}id = n1\n{members}");
+
+        // It must record no release, or the end of its own session could be the log's last entry.
+        NodeRuntime.Of(application.System).IsClientOnly = true;
         RaftPersistence.Get(application.System);
         return application;
     }
