@@ -85,7 +85,7 @@ internal sealed class Erasures(
         // Without events, another journal may count.
         if (id.Highest > 0 || outcomes.HeadOf(id).Revision > 0)
         {
-            EraseMarks.Put(state, name, ++counters.LastOffset);
+            EraseMarks.Put(state, name, EraseMarks.Find(state, name) with { Offset = ++counters.LastOffset });
             notices.Add(name, counters.LastOffset);
             _skips.RemoveOfId(name);
             erasePolls.OnErased(name, counters.LastOffset);

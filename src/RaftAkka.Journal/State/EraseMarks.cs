@@ -4,17 +4,37 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.State;
 
-/// <summary>All that remains of an erased id: the offset of its last erase, under a hash of the id.</summary>
+/// <summary>What remains of an erased id. An id that was never erased has the default.</summary>
+/// <param name="Offset">The offset of its last erase.</param>
+/// <param name="Erases">
+/// How often it was erased. The erase command of 0.8.0 changes neither this nor the following numbers.
+/// </param>
+/// <param name="Revision">Its last <see cref="AggregateHead.Revision"/>; 0 for a plain actor.</param>
+/// <param name="SequenceNr">The number of its aggregate's last event; 0 for a plain actor.</param>
+internal readonly record struct EraseMark(
+    long Offset, long Erases = 0, long Revision = 0, long SequenceNr = 0);
+
+/// <summary>Stores each <see cref="EraseMark"/> under a hash of its id.</summary>
 internal static class EraseMarks
 {
     /// <summary>The offset of an id's last erase; 0 if there was none.</summary>
-    public static long OffsetOf(IStateReader view, ReadOnlySpan<byte> id) =>
-        view.Find(KeyOf(id)) is { } offset ? new Unpacker(offset).Number() : 0;
+    public static long OffsetOf(IStateReader view, ReadOnlySpan<byte> id) => Find(view, id).Offset;
 
-    public static void Put(IStateWriter state, ReadOnlySpan<byte> id, long offset)
+    public static EraseMark Find(IStateReader view, ReadOnlySpan<byte> id)
+    {
+        if (view.Find(KeyOf(id)) is not { } stored) return default;
+
+        var fields = new Unpacker(stored);
+        var offset = fields.Number();
+        return fields.HasMore ? new(offset, fields.Number(), fields.Number(), fields.Number()) : new(offset);
+    }
+
+    public static void Put(IStateWriter state, ReadOnlySpan<byte> id, EraseMark mark)
     {
         using var value = new Packer();
-        state.Put(KeyOf(id), value.Number(offset).Written);
+        value.Number(mark.Offset);
+        if (mark.Erases > 0) value.Number(mark.Erases).Number(mark.Revision).Number(mark.SequenceNr);
+        state.Put(KeyOf(id), value.Written);
     }
 
     private static byte[] KeyOf(ReadOnlySpan<byte> id) => [(byte)'Y', .. SHA256.HashData(id)[..8]];
