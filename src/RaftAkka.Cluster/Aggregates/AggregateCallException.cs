@@ -31,8 +31,8 @@ public enum AggregateFailure
     EventsDeleted = 8,
 
     /// <summary>
-    /// During a read of the history, or a query at a version, the aggregate was erased or the journal was
-    /// restored. The same versions can now stand for other events.
+    /// A read of the history, or a query at a version, names a version that an erase or a restore has taken,
+    /// or has met one of those.
     /// </summary>
     HistoryReplaced = 9,
 }

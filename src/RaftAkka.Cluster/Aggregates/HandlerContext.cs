@@ -25,8 +25,8 @@ public sealed class HandlerContext
     public string Id { get; }
 
     /// <summary>
-    /// The number of the last event in the state that the handler has got; 0 without events. Numbers can
-    /// repeat after an erase or a restore.
+    /// The number of the last event in the state that the handler has got; 0 without events, as after an
+    /// erase. Versions rise, but skip numbers after an erase or a restore, so that none means two states.
     /// </summary>
     public long Version { get; }
 

@@ -10,6 +10,7 @@ using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
@@ -68,7 +69,8 @@ internal sealed class AggregateLookup(
             : throw UnknownPage();
         if (last > status.Highest || !CommittedState.IsSameHistory(status.Gaps, began)) return Replaced;
 
-        var (before, deleted) = (Math.Max(last - LookupPage.EntriesMax, 0), 0L);
+        var earlier = Math.Max(status.Numbering.CountTo(last) - LookupPage.EntriesMax, 0);
+        var (before, deleted) = (status.Numbering.NumberOf(earlier), 0L);
         var events = new List<LookupEntry>();
         for (var after = before; after < last;)
         {
@@ -162,8 +164,8 @@ internal sealed class AggregateLookup(
         return entry with { Time = raw.Due, Aggregate = which.Link };
     }
 
-    private Task<IdStatus> ReadStatusAsync(CancellationToken token) =>
-        Journal.QueryAsync(new ReadIdStatus(PersistenceId, default), token);
+    private Task<DecisionStatus> ReadStatusAsync(CancellationToken token) =>
+        Journal.QueryAsync(new ReadOutcomes(PersistenceId, []) { WithNumbering = true }, token);
 
     private Outcome Encode(CommittedState state)
     {

@@ -2,6 +2,7 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Decisions;
 
@@ -11,7 +12,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// </summary>
 internal sealed class DecisionCommands(
     Counters counters, IdTable ids, CommandIdTable commandIds, OutcomeTable outcomes, EventCommands events,
-    Losses losses, ReminderCommands reminders)
+    Losses losses, ReminderCommands reminders, IStateReader state)
 {
     /// <param name="write">A valid write.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
@@ -57,12 +58,18 @@ internal sealed class DecisionCommands(
 
     private WriterConflict? FindConflict(StoreDecisions write, KnownId? id)
     {
-        if (id is null) return write is { Revision: 0, Highest: 0 } ? null : new WriterConflict(0);
-
         // An entity can leave a snapshot that is ahead of its events, and would hide new ones.
-        if (ids.LastUsed(id) is var used && used > id.Highest) events.Advance(write.Id.Span, used);
-        var isCurrent = outcomes.HeadOf(id).Revision == write.Revision && id.Highest == write.Highest;
-        return isCurrent ? null : new WriterConflict(id.Highest);
+        if (id is not null && ids.LastUsed(id) is var used && used > id.Highest)
+            events.Advance(write.Id.Span, used);
+
+        var mark = counters.HasCatalog && id?.ErasedAt != 0 ? EraseMarks.Find(state, write.Id.Span) : default;
+        var floor = counters.HasCatalog ? Numbering.FloorOf(mark, counters.Gaps) : 0;
+        var revision =
+            id is not null && outcomes.HeadOf(id).Revision is > 0 and var own ? own : mark.Revision;
+        var highest = id?.Highest ?? 0;
+        var isCurrent =
+            (write.Revision, write.Highest, write.Follows) == (revision, highest, Math.Max(highest, floor));
+        return isCurrent ? null : new WriterConflict(highest);
     }
 
     private CommandAlreadyStored? FindUsedKey(List<StoredDecision> decisions, KnownId? id)

@@ -7,12 +7,24 @@ namespace RaftAkka.Persistence.Decisions;
 /// <summary>Answers <see cref="ReadOutcomes"/> from a view of the state.</summary>
 internal static class DecisionReads
 {
-    public static DecisionStatus StatusOf(ReadOutcomes query, IStateReader view, Gaps end)
+    public static DecisionStatus StatusOf(ReadOutcomes query, IStateReader view, Counters counters)
     {
-        var gaps = end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) };
+        var (mark, id) = (EraseMarks.Find(view, query.Id.Span), IdRecord.Find(view, query.Id.Span));
+        var status = StatusOf(query, view, id, counters.Gaps with { ErasedAt = mark.Offset });
+        return status with
+        {
+            Revision = status.Revision > 0 ? status.Revision : mark.Revision,
+            Numbering = query.WithNumbering && counters.HasCatalog
+                ? Numbering.Read(view, id, mark, status.Gaps)
+                : Numbering.Plain,
+        };
+    }
+
+    private static DecisionStatus StatusOf(ReadOutcomes query, IStateReader view, IdRecord? found, Gaps gaps)
+    {
         var clocks = ExpiryClocks.Read(view);
         var expired = clocks.OfGenerated.Now;
-        if (IdRecord.Find(view, query.Id.Span) is not { } id)
+        if (found is not { } id)
             return new DecisionStatus(Revision: 0, Highest: 0, expired, new UsedKey?[query.Keys.Count], gaps);
 
         var (keys, bytes) = (new List<UsedKey?>(query.Keys.Count), 0);

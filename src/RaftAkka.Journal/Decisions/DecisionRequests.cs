@@ -14,6 +14,14 @@ internal record StoreDecisions(
 {
     /// <summary>How long the outcomes for callers' keys are kept, in ticks.</summary>
     public required long Retention { get; init; }
+
+    /// <summary>
+    /// The <see cref="Numbering.Floor"/> if the events skip to it, which needs feature level 7; otherwise 0.
+    /// </summary>
+    public long Floor { get; init; }
+
+    /// <summary>The number before its first event.</summary>
+    public long Follows => Math.Max(Highest, Floor);
 }
 
 /// <summary>
@@ -58,11 +66,14 @@ internal sealed record MessageNotPending : JournalRefusal;
 internal sealed record ReadOutcomes(ReadOnlyMemory<byte> Id, IReadOnlyList<CommandKey> Keys)
     : JournalQuery<DecisionStatus>
 {
+    /// <summary>Asks for <see cref="DecisionStatus.Numbering"/>. A server of 0.8.0 ignores it.</summary>
+    public bool WithNumbering { get; init; }
+
     public override ReadOnlyMemory<byte> Scope => Id;
 }
 
 /// <summary>The answer to <see cref="ReadOutcomes"/>.</summary>
-/// <param name="Revision">The id's number of decisions.</param>
+/// <param name="Revision">The id's number of decisions, with those before its erases.</param>
 /// <param name="Highest">Its highest sequence number.</param>
 /// <param name="ExpiredThrough">Generated keys that expire up to this time are rejected.</param>
 /// <param name="Keys">The first keys of the query, as many as fit; null for an unused one.</param>
@@ -72,6 +83,8 @@ internal sealed record DecisionStatus(
 {
     /// <summary>Whether the id has a snapshot, but no event. Only a query without keys learns it.</summary>
     public bool HasOnlySnapshots { get; init; }
+
+    public Numbering Numbering { get; init; } = Numbering.Plain;
 }
 
 /// <summary>What the journal has of a used key.</summary>

@@ -78,9 +78,12 @@ internal sealed class EventCommands(
         polls.OnEvent(offset, value.Written);
     }
 
-    /// <summary>Gives a stored event the next offset.</summary>
+    /// <summary>
+    /// Gives a stored event the next offset. An aggregate's event also gets a number behind the gap, because
+    /// a lost event may have had its version.
+    /// </summary>
     /// <returns>Its id; null if an unfinished erase has left the event, which is then only deleted.</returns>
-    public KnownId? Move(ReadOnlySpan<byte> name, EventFields stored, long offset)
+    public KnownId? Move(ReadOnlySpan<byte> name, EventFields stored, long offset, Gap gap)
     {
         DeleteRecord(offset, new Unpacker(stored.Tags));
         if (ids.Find(name) is not { } id
@@ -88,7 +91,14 @@ internal sealed class EventCommands(
             || new Unpacker(index).Number() != offset)
             return null;
 
-        Store(name, id, stored, counters.LastOffset + 1);
+        var number = BelongsToAggregate(id) ? Math.Max(id.Highest, gap.Resumed) + 1 : stored.SequenceNr;
+        if (number != stored.SequenceNr)
+            state.Delete(new Keys(_key).Sequence(id.Record.Number, stored.SequenceNr));
+
+        using var moved = new Packer();
+        EventFields.Write(moved, number, stored.Tags, stored.Content);
+        var next = number == stored.SequenceNr ? stored : EventFields.Of(moved.Written);
+        Store(name, id, next, counters.LastOffset + 1);
         commandIds.Move(offset, counters.LastOffset);
         return id;
     }

@@ -7,7 +7,9 @@ namespace RaftAkka.Persistence.Events;
 /// <summary>
 /// Leaves a gap in the offsets after a restore or a recovery, and stops the writers that know of lost events.
 /// </summary>
-internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids, EventCommands events)
+internal sealed class Losses(
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events,
+    Action<KnownId, long> onRenumbered)
 {
     // In 2005. An earlier clock was never set, and may be among the lost offsets.
     private const long ClockMin = 1L << 50;
@@ -41,8 +43,9 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids,
         while (doubtful.MoveNext())
         {
             var next = EventFields.OfRecord(doubtful.Value, out var name);
-            if (events.Move(name, next, Keys.Position(doubtful.Key)) is not { } id) continue;
+            if (events.Move(name, next, Keys.Position(doubtful.Key), gap) is not { } id) continue;
 
+            if (events.BelongsToAggregate(id)) onRenumbered(id, next.SequenceNr);
             KeepHighest(id, gap, next.SequenceNr - 1);
             moved.Add(Keys.Position(doubtful.Key));
         }

@@ -95,6 +95,19 @@ internal sealed class SnapshotCommands
         return Done.Instance;
     }
 
+    /// <summary>Lets a snapshot follow its event, which has just become the id's last one.</summary>
+    public void Renumber(KnownId id, long former)
+    {
+        var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
+        if (_state.Find(keys.Snapshot(id.Record.Number, former)) is not { } stored) return;
+
+        using var value = new Packer();
+        var header = SnapshotHeader.Read(stored, out var length) with { SequenceNr = id.Highest };
+        header.WriteTo(value).Raw(stored.AsSpan(stored.Length - length));
+        _state.Delete(keys.Snapshot(id.Record.Number, former));
+        _state.Put(keys.Snapshot(id.Record.Number, id.Highest), value.Written);
+    }
+
     public JournalReply Delete(RemoveSnapshots delete)
     {
         var range = delete.Range;

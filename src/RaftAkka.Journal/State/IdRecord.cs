@@ -27,10 +27,14 @@ internal readonly record struct IdRecord(long Number, long DeletedTo, long Highe
         state.Put(new Keys(stackalloc byte[1 + id.Length]).Id(id), fields.Written);
     }
 
-    public long ReadHighest(IStateReader state)
+    /// <summary>The id's highest sequence number, or the highest one up to a bound.</summary>
+    public long ReadHighest(IStateReader state, long to = long.MaxValue)
     {
-        using var last = ScanEvents(state, HighestMin, long.MaxValue, descending: true);
-        return last.MoveNext() ? Keys.Position(last.Key) : HighestMin;
+        var least = HighestMin <= to ? HighestMin : DeletedTo;
+        if (least >= to) return to;
+
+        using var last = ScanEvents(state, least, to, descending: true);
+        return last.MoveNext() ? Keys.Position(last.Key) : least;
     }
 
     /// <summary>

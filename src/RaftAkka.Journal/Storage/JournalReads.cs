@@ -19,7 +19,8 @@ internal static class JournalReads
     /// <exception cref="InvalidDataException">The query cannot be answered; the message says why.</exception>
     public static byte[] Answer(JournalRequest request, IStateReader view)
     {
-        var end = Counters.Read(view).Gaps;
+        var counters = Counters.Read(view);
+        var end = counters.Gaps;
         RequireNoLoss(request, end);
         if (request is ReadPage or ReadIdStatus or ReadOutcomes) ImportLock.RequireOpen(view);
 
@@ -34,8 +35,8 @@ internal static class JournalReads
             ReadIdStatus query => AnswerCodec.Encode(EventReads.StatusOf(query, view, end, items)),
             ExportCommandIds query =>
                 AnswerCodec.Encode(CommandIdTable.Read(view, query.After, end.LastOffset, items)),
-            ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, end)),
-            ReadUseOfHeaders => [Counters.Read(view).MayHaveHeaders ? (byte)1 : (byte)0],
+            ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, counters)),
+            ReadUseOfHeaders => [counters.MayHaveHeaders ? (byte)1 : (byte)0],
             ReadCatalog query => CatalogFrames.Encode(CatalogTable.Read(query, view, end.LastOffset)),
             ReadMessages query => DecisionAnswers.Encode(StatusReads.MarkIfPaused(
                 ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view), view)),

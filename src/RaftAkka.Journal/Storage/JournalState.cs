@@ -50,12 +50,13 @@ internal sealed class JournalState
         var outcomes = new OutcomeTable(state, Counters);
         _events = new EventCommands(
             state, Counters, ids, commandIds, polls, hasDecisions: id => outcomes.HeadOf(id).Revision > 0);
-        _losses = new Losses(state, Counters, ids, _events);
         _snapshots = new SnapshotCommands(state, Counters, ids);
+        _losses = new Losses(state, Counters, ids, _events, _snapshots.Renumber);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _messages = new MessageCommands(state, _reminderTable);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
-        _decisions = new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders);
+        _decisions =
+            new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders, state);
         _keyCopies = new KeyCopies(ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);

@@ -23,6 +23,7 @@ internal static class DecisionAnswers
     public static byte[] Encode(DecisionStatus status)
     {
         using var fields = new Packer();
+        if (status.Numbering != Numbering.Plain) Write(fields, status.Numbering);
         fields.Number(status.Revision).Number(status.Highest).Number(status.ExpiredThrough);
         var keys = status.HasOnlySnapshots ? OnlySnapshotsMark : status.Keys;
         fields.Number(keys.Count);
@@ -33,11 +34,12 @@ internal static class DecisionAnswers
     public static DecisionStatus DecodeStatus(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
+        var numbering = new Unpacker(bytes).SignedNumber() < 0 ? ReadNumbering(ref fields) : Numbering.Plain;
         var (revision, highest, expired) = (fields.Number(), fields.Number(), fields.Number());
         var keys = new UsedKey?[fields.Number(JournalLimits.DecisionsMax)];
         for (var at = 0; at < keys.Length; at++) keys[at] = ReadKey(ref fields);
         var gaps = AnswerCodec.DecodeGaps(fields.Rest);
-        var status = new DecisionStatus(revision, highest, expired, keys, gaps);
+        var status = new DecisionStatus(revision, highest, expired, keys, gaps) { Numbering = numbering };
         return highest == 0 && keys.SequenceEqual(OnlySnapshotsMark)
             ? status with { Keys = [], HasOnlySnapshots = true }
             : status;
@@ -68,6 +70,21 @@ internal static class DecisionAnswers
     {
         var fields = new Unpacker(bytes.Span);
         return new KeyPage(new ExportKeys(fields.Number(), fields.BytesOf(bytes)), fields.RestOf(bytes));
+    }
+
+    // No revision is negative, so the inverted count tells a client that this precedes the status.
+    private static void Write(Packer fields, Numbering numbering)
+    {
+        fields.Number(~numbering.Erases).Number(numbering.Skipped.Count);
+        foreach (var (after, through) in numbering.Skipped) fields.Number(after).Number(through);
+    }
+
+    private static Numbering ReadNumbering(ref Unpacker fields)
+    {
+        var (erases, skipped) = (~fields.SignedNumber(), new List<SkippedNumbers>());
+        for (var count = fields.Number(); count > 0; count--)
+            skipped.Add(new(fields.Number(), fields.Number()));
+        return new Numbering(erases, skipped);
     }
 
     private static Packer Write(Packer fields, UsedKey? key) => key switch

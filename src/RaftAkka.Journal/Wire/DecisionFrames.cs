@@ -16,7 +16,11 @@ internal static class DecisionFrames
             Data = RepeatedHeaders.Pack(write.Decisions.Span, write.Headers),
         },
         StoreDecisions write => FrameOf(write),
-        ReadOutcomes read => new(FrameKind.ReadOutcomes, Source.Id, read.Id) { Data = EncodeKeys(read.Keys) },
+        ReadOutcomes read => new(FrameKind.ReadOutcomes, Source.Id, read.Id)
+        {
+            N1 = read.WithNumbering ? 1 : 0,
+            Data = EncodeKeys(read.Keys),
+        },
         ReadMessages read => new(FrameKind.ReadMessages, Source.Id, read.Prefix) { N1 = read.CountMax },
         ExportKeys export =>
             new(FrameKind.ExportKeys, Source.All, default) { N1 = export.Owner, Data = export.From },
@@ -32,7 +36,8 @@ internal static class DecisionFrames
             new StoreDecisionsWithHeaders(WriteOf(frame)),
         FrameKind.StoreDecisions => WriteOf(frame),
         FrameKind.StoreLargeDecision => LargeWriteOf(frame),
-        FrameKind.ReadOutcomes => new ReadOutcomes(frame.Name, DecodeKeys(frame.Data.Span)),
+        FrameKind.ReadOutcomes =>
+            new ReadOutcomes(frame.Name, DecodeKeys(frame.Data.Span)) { WithNumbering = frame.N1 == 1 },
         FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
         FrameKind.ExportKeys => new ExportKeys(Owner: frame.N1, From: frame.Data),
         FrameKind.ImportKeys => new ImportKeys(frame.Data),
@@ -51,7 +56,7 @@ internal static class DecisionFrames
         if (decisions is []) throw new InvalidDataException("a write has no decision");
 
         var keys = decisions.Count > 1 ? new HashSet<CommandKey>() : null;
-        var (last, edits) = (write.Highest, 0);
+        var (last, edits) = (write.Follows, 0);
         foreach (var decision in decisions)
         {
             if (decision.Cause is DecidedCommand command && keys?.Add(command.Key) == false)
@@ -60,7 +65,7 @@ internal static class DecisionFrames
             edits += CheckEdits(decision.Edits.Span);
         }
 
-        if (last - write.Highest > JournalLimits.WriteEventsMax || edits > JournalLimits.ReminderEditsMax)
+        if (last - write.Follows > JournalLimits.WriteEventsMax || edits > JournalLimits.ReminderEditsMax)
             throw new InvalidDataException(
                 $"a write has at most {JournalLimits.WriteEventsMax} events, and changes at most "
                 + $"{JournalLimits.ReminderEditsMax} reminders");
@@ -69,11 +74,13 @@ internal static class DecisionFrames
     private static RequestFrame FrameOf(StoreDecisions write) =>
         new(FrameKind.StoreDecisions, Source.Id, write.Id)
         {
-            Level = write is StoreDecisionsWithHeaders ? RequestFrame.LevelOfHeaders : default,
+            Level = write.Floor > 0 ? RequestFrame.LevelOfCatalog
+                : write is StoreDecisionsWithHeaders ? RequestFrame.LevelOfHeaders : default,
             N1 = write.Revision,
             N2 = write.Highest,
             N3 = write.KnownOffset ?? 0,
             N4 = write.Retention,
+            N5 = write.Floor,
             Data = write.Decisions,
         };
 
@@ -84,7 +91,12 @@ internal static class DecisionFrames
     }
 
     private static StoreDecisions WriteOf(in RequestFrame frame) =>
-        new(frame.Name, frame.N1, frame.N2, frame.Data) { KnownOffset = frame.N3, Retention = frame.N4 };
+        new(frame.Name, frame.N1, frame.N2, frame.Data)
+        {
+            KnownOffset = frame.N3,
+            Retention = frame.N4,
+            Floor = frame.Level == RequestFrame.LevelOfCatalog ? frame.N5 : 0,
+        };
 
     private static long CheckEvents(ReadOnlySpan<byte> bytes, long last)
     {

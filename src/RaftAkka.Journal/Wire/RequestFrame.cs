@@ -187,7 +187,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var level = (byte)(version - Version);
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
         var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds
-            || (level, kind) is (LevelOfHeaders, FrameKind.StoreDecisions)
+            || (level, kind) is (LevelOfHeaders or LevelOfCatalog, FrameKind.StoreDecisions)
             || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews)
             || (level, kind, source) is (LevelOfCatalog, FrameKind.ChangeReminders, Source.All);
 

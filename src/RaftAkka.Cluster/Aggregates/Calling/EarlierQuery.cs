@@ -41,7 +41,7 @@ internal sealed class EarlierQuery(
         return ended.IsCompletedSuccessfully ? await ended.ConfigureAwait(false) : new Failed(
             AggregateFailure.Unavailable,
             FormattableString.Invariant($"It had no answer within {timeout.TotalSeconds} s. ")
-            + (_lastReason ?? $"Its replay of up to {version} events, or its handler, has not ended."));
+            + (_lastReason ?? $"Its replay up to version {version}, or its handler, has not ended."));
     }
 
     private async Task<Outcome> RetryAsync(CancellationToken stop)
@@ -73,10 +73,12 @@ internal sealed class EarlierQuery(
     {
         using var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
         var history = await History.OpenAsync(services.Storing, id, ContinueAsync).ConfigureAwait(false);
-        if (HistoryFailures.OfVersion(version, history.Highest) is { } unknown) return unknown;
+        if (HistoryFailures.OfVersion(version, history.Highest, history.Numbering) is { } unknown)
+            return unknown;
 
         ticket.OnCaller();
-        await ticket.WaitAsync(weight: services.Storing.IsShort(version) ? 0 : 1, events: version)
+        var events = history.Numbering.CountTo(version);
+        await ticket.WaitAsync(weight: services.Storing.IsShort(events) ? 0 : 1, events)
             .ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
 

@@ -1,4 +1,5 @@
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Persistence.Decisions;
 
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
@@ -7,15 +8,22 @@ internal static class HistoryFailures
 {
     public static readonly Failed Replaced = new(
         AggregateFailure.HistoryReplaced,
-        "The aggregate was erased during the call, or the journal was restored or recovered, so the same "
-        + "versions can now stand for other events. Drop what you have read, and begin again.");
+        "The aggregate was erased during the call, or the journal was restored or recovered. Drop what "
+        + "you have read, and begin again.");
 
-    /// <returns>Null if the aggregate has, or has had, that version.</returns>
-    public static Failed? OfVersion(long version, long highest) => version >= 0 && version <= highest
-        ? null
-        : new(
+    /// <returns>Null if the aggregate's history has that version.</returns>
+    public static Failed? OfVersion(long version, long highest, Numbering numbering)
+    {
+        if (numbering.Skips(version))
+            return new(
+                AggregateFailure.HistoryReplaced,
+                $"It names version {version}, which the aggregate's history does not have since an erase, a "
+                + "restore or a recovery. Drop what you have read, and begin again at version 0.");
+
+        return version >= 0 && version <= highest ? null : new(
             AggregateFailure.Invalid,
             $"It names version {version}, but the aggregate's versions go from 0 to {highest}.");
+    }
 
     public static Failed OfDeleted(long deletedTo, string cure) => new(
         AggregateFailure.EventsDeleted,

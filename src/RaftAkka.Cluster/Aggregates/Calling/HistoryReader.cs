@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 
@@ -52,10 +53,13 @@ internal sealed class HistoryReader(EngineServices services, string id, bool fol
     private async IAsyncEnumerable<AggregateEvent> ReadPagesAsync(long after)
     {
         var name = NameOfId();
-        var first = await ReadStatusAsync(name).ConfigureAwait(false);
-        if (HistoryFailures.OfVersion(after, first.Highest) is { } unknown) throw Failure(unknown);
+        var opening = new ReadOutcomes(name, []) { WithNumbering = true };
+        var first = await AskAsync(() => Journal.QueryAsync(opening, token)).ConfigureAwait(false);
+        if (HistoryFailures.OfVersion(after, first.Highest, first.Numbering) is { } unknown)
+            throw Failure(unknown);
 
-        var (status, to) = (first, follows ? long.MaxValue : first.Highest);
+        var status = new IdStatus(first.Highest, StoredIds: default, first.Gaps);
+        var to = follows ? long.MaxValue : first.Highest;
         while (after < to)
         {
             // New events, an erase and a restore all end the poll. So does the server's time limit.

@@ -61,8 +61,9 @@ internal static class CopyStates
             // The load may have read from a server that was ahead of this replica.
             var next = EventFields.Read(ref events);
             if (next.SequenceNr <= highest) continue;
-            if (next.SequenceNr != ++highest) return null;
+            if (next.SequenceNr != Math.Max(highest + 1, before.State.NextNumber)) return null;
 
+            highest = next.SequenceNr;
             record.Clear().Bytes(name).Raw(next.Whole);
             value = codec.Apply(aggregate, value, decoder.Read(record.Written));
             added += next.Whole.Length;

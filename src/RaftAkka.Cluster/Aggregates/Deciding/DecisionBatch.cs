@@ -38,7 +38,7 @@ internal sealed class DecisionBatch(CommittedState before)
     {
         var (bytes, changes) = (_bytes + proposal.Bytes.Length, _changes + proposal.Changes.Count);
         if ((NeedsWrite && bytes > JournalLimits.WriteBytesMax) || changes > JournalLimits.ReminderEditsMax
-            || proposal.After.Highest - before.Highest > JournalLimits.WriteEventsMax)
+            || proposal.After.NextNumber - before.NextNumber > JournalLimits.WriteEventsMax)
             return false;
 
         _hasHeaders |= proposal is ProposalWithHeaders;
@@ -56,6 +56,7 @@ internal sealed class DecisionBatch(CommittedState before)
         {
             KnownOffset = before.KnownOffset,
             Retention = retention.Ticks,
+            Floor = before.Numbering.Floor > before.Highest ? before.Numbering.Floor : 0,
         };
         if (_repeated is not null) return new StoreLargeDecision(write, _repeated);
 

@@ -59,7 +59,7 @@ internal readonly struct DecisionEncoder(
         {
             Value = state,
             Revision = origin.Revision,
-            Highest = before.Highest + events.Count,
+            Highest = events is [] ? before.Highest : before.NextNumber + events.Count - 1,
         };
         var outcome = OutcomeOf(work, (Step?)plan.Refusal ?? plan.Answer, after);
         var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);

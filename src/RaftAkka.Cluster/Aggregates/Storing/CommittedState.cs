@@ -9,17 +9,28 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// so nothing leaves an aggregate before the journal has confirmed it.
 /// </summary>
 /// <param name="Value">The application's state.</param>
-/// <param name="Revision">The number of decisions.</param>
-/// <param name="Highest">The sequence number of the last event.</param>
+/// <param name="Revision">The number of decisions, with those before the id's erases.</param>
+/// <param name="Highest">The sequence number of the last event, which is the version.</param>
 /// <param name="KnownOffset">The journal's last offset at the load: see <see cref="ActorCommand"/>.</param>
 internal sealed record CommittedState(object Value, long Revision, long Highest, long KnownOffset)
 {
     public SnapshotMark Snapshot { get; init; }
 
+    public Numbering Numbering { get; init; } = Numbering.Plain;
+
+    /// <summary>How often the id was erased.</summary>
+    public long Erases => Numbering.Erases;
+
+    /// <summary>Whether the id was erased, and has had no event since.</summary>
+    public bool IsErased => Erases > 0 && Highest == 0;
+
+    /// <summary>The sequence number of the next event.</summary>
+    public long NextNumber => Math.Max(Highest, Numbering.Floor) + 1;
+
     /// <summary>Whether it rests on a snapshot without a hash, which this code cannot replay.</summary>
     public bool IsUnconfirmed { get; init; }
 
-    /// <summary>After an erase or a loss, the same numbers can stand for other events.</summary>
+    /// <summary>An erase or a loss takes events away, so a lower number proves nothing after one.</summary>
     public static bool IsSameHistory(Gaps gaps, long knownOffset) =>
         gaps.ErasedAt <= knownOffset && !gaps.HasLossSince(knownOffset);
 

@@ -31,7 +31,7 @@ internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, Time
 
         using Packer all = new(), record = new();
         _encoder.Write(
-            all, events.Select((one, at) => Adapt(one, persistenceId, before.Highest + 1 + at)), headers);
+            all, events.Select((one, at) => Adapt(one, persistenceId, before.NextNumber + at)), headers);
         var (decoder, state) = (new EventDecoder(payloads), before.Value);
         for (var written = new Unpacker(all.Written); written.HasMore;)
         {

@@ -55,6 +55,11 @@ internal sealed class History
 
     public Gaps Gaps => _status.Gaps;
 
+    public Numbering Numbering => _status.Numbering;
+
+    /// <summary>The number of events, with deleted ones.</summary>
+    public long Count => Numbering.CountTo(Highest);
+
     private JournalClient Journal => _services.Journal;
 
     /// <param name="services">Those of the aggregate's class.</param>
@@ -63,15 +68,15 @@ internal sealed class History
     public static async Task<History> OpenAsync(StoringServices services, string id, Func<Task> afterPage)
     {
         var name = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
-        var status = await services.Journal.QueryAsync(new ReadOutcomes(name, []), default)
-            .ConfigureAwait(false);
+        var query = new ReadOutcomes(name, []) { WithNumbering = true };
+        var status = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);
         return new History(services, id, name, status, afterPage);
     }
 
     /// <param name="value">The application's state after all events.</param>
     /// <param name="mark">What it knows of its snapshots.</param>
     public CommittedState StateOf(object value, SnapshotMark mark) =>
-        new(value, _status.Revision, Highest, Gaps.LastOffset) { Snapshot = mark };
+        new(value, _status.Revision, Highest, Gaps.LastOffset) { Snapshot = mark, Numbering = Numbering };
 
     /// <summary>Whether a state has the first of these events, or all of them.</summary>
     public bool Continues(CommittedState earlier) =>

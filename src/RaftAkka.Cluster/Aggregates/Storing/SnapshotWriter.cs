@@ -29,7 +29,7 @@ internal sealed class SnapshotWriter(StoringServices services)
     public CommittedState SaveIfDue(string id, CommittedState state)
     {
         var (mark, scheduler) = (state.Snapshot, services.Scheduler);
-        var unsaved = state.Highest - mark.SequenceNr;
+        var unsaved = state.Numbering.CountTo(state.Highest) - state.Numbering.CountTo(mark.SequenceNr);
         var savesMax = unsaved >= CostlyIntervals * Interval ? CostlySavesMax : SavesMax;
         if (unsaved < Interval || state.Highest < mark.ReplaceableFrom
             || scheduler.Now < mark.NextSave || Volatile.Read(ref _saves) >= savesMax)

@@ -78,7 +78,7 @@ internal sealed class StateLoader(StoringServices services)
 
         async Task<ReplayStart?> FindStartAsync(FoundSnapshot found)
         {
-            var isShort = services.IsShort(history.Highest);
+            var isShort = services.IsShort(history.Count);
             if (found.Header is not { } header)
                 return isShort ? new(await history.NewInitialStateAsync().ConfigureAwait(false), 0) : null;
             if (header.Chunks * JournalLimits.ChunkBytesMax > snapshotBytesMax) return null;
@@ -172,11 +172,11 @@ internal sealed class StateLoader(StoringServices services)
             var header = found.Header ?? default;
             var isOwn = found.Header is { Chunks: 0 }
                 && SnapshotStamp.Of(found.LastBytes.Span) == services.Stamp;
-            if (isCopy && !isOwn && header.Chunks == 0 && !services.IsShort(history.Highest))
+            if (isCopy && !isOwn && header.Chunks == 0 && !services.IsShort(history.Count))
                 return found;   // A copy gives up at once.
 
             var serves = isOwn || found.Header is null || (!isCopy && found.Events?.DeletedTo > 0);
-            events = history.Highest - (serves ? header.SequenceNr : 0);
+            events = history.Count - (serves ? history.Numbering.CountTo(header.SequenceNr) : 0);
             weight = LoadLimiter.WeightOfLongLoad(header.Chunks * JournalLimits.ChunkBytesMax);
             var isWhole = serves && found.Events?.Reached >= history.Highest;
             return isWhole || ticket.TryBecomeLong(weight, events) ? found : null;

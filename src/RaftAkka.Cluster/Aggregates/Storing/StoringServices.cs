@@ -23,8 +23,8 @@ internal sealed record StoringServices(
     /// <summary>The most events of a short history. Only tests change it.</summary>
     public long ShortHistoryMax { get; set; } = 500;
 
-    /// <summary>Whether a replay up to this number is cheap enough for a copy, or for a query.</summary>
-    public bool IsShort(long highest) => highest <= ShortHistoryMax;
+    /// <summary>Whether a replay of so many events is cheap enough for a copy, or for a query.</summary>
+    public bool IsShort(long events) => events <= ShortHistoryMax;
 
     /// <summary>Whether an aggregate, and no actor, has written an id's event with a number.</summary>
     public async Task<bool> HasAggregateWrittenAsync(string id, long number)
