@@ -26,8 +26,8 @@ namespace RaftAkka.Persistence;
 /// </summary>
 /// <remarks>
 /// An envelope has the event's tags, and the writer's time in ticks of UTC. A slow consumer holds one page,
-/// of 64 KiB or one event. A query from beyond the end logs a warning, or fails if the journal has lost
-/// events. No supervision strategy resumes a query after such a loss.
+/// of 64 KiB or one event. A query fails if it starts beyond the end, or knows of events that the journal has
+/// lost. No supervision strategy resumes it then.
 /// </remarks>
 public sealed class RaftReadJournal :
     IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery,
@@ -41,7 +41,6 @@ public sealed class RaftReadJournal :
     private readonly Payloads _payloads;
     private readonly EventAdapters _adapters;
     private readonly ILoggingAdapter _log;
-    private readonly QueryStarts _starts;
 
     internal RaftReadJournal(ExtendedActorSystem system, Config config)
     {
@@ -50,7 +49,6 @@ public sealed class RaftReadJournal :
         _connection = JournalConnection.Of(system, plugin).StartOrLog(waits: true);
         _payloads = new Payloads(system, null);
         _log = Logging.GetLogger(system, typeof(RaftReadJournal));
-        _starts = new QueryStarts(_log);
     }
 
     /// <inheritdoc cref="RaftPersistence.DefaultConfiguration"/>
@@ -67,19 +65,41 @@ public sealed class RaftReadJournal :
     public Source<string, NotUsed> CurrentPersistenceIds() =>
         From((_, token) => IdsAsync(isLive: false, token));
 
-    /// <summary>The events of one id. The stream completes after the upper bound.</summary>
+    /// <summary>
+    /// The events of one id. The stream completes after the upper bound. It fails if an erase or a restore
+    /// has made the number before the lower bound ambiguous.
+    /// </summary>
     /// <param name="persistenceId">The id.</param>
     /// <param name="fromSequenceNr">The lowest sequence number, inclusive.</param>
     /// <param name="toSequenceNr">The highest sequence number, inclusive.</param>
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(
         string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        OfId(persistenceId, fromSequenceNr, toSequenceNr, isLive: true);
+        OfId(persistenceId, fromSequenceNr, toSequenceNr, last: null, isLive: true);
+
+    /// <summary>The events of one id, for a reader that resumes after its last event.</summary>
+    /// <param name="persistenceId">The id.</param>
+    /// <param name="fromSequenceNr">The number of that event, plus 1.</param>
+    /// <param name="toSequenceNr">The highest sequence number, inclusive.</param>
+    /// <param name="lastOffset">
+    /// The offset of that event; the stream fails if an erase or a restore has taken it. Pass
+    /// <see cref="NoOffset"/> for a number that cannot be from before either.
+    /// </param>
+    /// <exception cref="ArgumentException">The offset is of another type.</exception>
+    public Source<EventEnvelope, NotUsed> EventsByPersistenceId(
+        string persistenceId, long fromSequenceNr, long toSequenceNr, Offset lastOffset) =>
+        OfId(persistenceId, fromSequenceNr, toSequenceNr, ValueOf(lastOffset), isLive: true);
 
     /// <summary>The events of one id that exist when the stream starts.</summary>
-    /// <inheritdoc cref="EventsByPersistenceId" path="/param"/>
+    /// <inheritdoc cref="EventsByPersistenceId(string, long, long)" path="/param"/>
     public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(
         string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        OfId(persistenceId, fromSequenceNr, toSequenceNr, isLive: false);
+        OfId(persistenceId, fromSequenceNr, toSequenceNr, last: null, isLive: false);
+
+    /// <summary>The events of one id that exist when the stream starts, for a reader that resumes.</summary>
+    /// <inheritdoc cref="EventsByPersistenceId(string, long, long, Offset)" path="/param|/exception"/>
+    public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(
+        string persistenceId, long fromSequenceNr, long toSequenceNr, Offset lastOffset) =>
+        OfId(persistenceId, fromSequenceNr, toSequenceNr, ValueOf(lastOffset), isLive: false);
 
     /// <summary>The events with a tag.</summary>
     /// <param name="tag">The tag.</param>
@@ -115,18 +135,26 @@ public sealed class RaftReadJournal :
         return Packer.Name(tag, "tag", JournalLimits.TagBytesMax);
     }
 
-    private Source<EventEnvelope, NotUsed> OfId(string persistenceId, long from, long to, bool isLive)
+    private static long ValueOf(Offset lastOffset) => lastOffset switch
+    {
+        Sequence sequence => Math.Max(sequence.Value, 0),
+        NoOffset => 0,
+        _ => throw new ArgumentException("Pass an event's offset, or NoOffset.", nameof(lastOffset)),
+    };
+
+    private Source<EventEnvelope, NotUsed> OfId(
+        string persistenceId, long from, long to, long? last, bool isLive)
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var name = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
         var start = new Sequence(Math.Max(from, 1) - 1);
-        return From((decider, token) => EventsAsync(Of.Id, name, start, to, isLive, decider, token));
+        return From((decider, token) => EventsAsync(Of.Id, name, start, to, last, isLive, decider, token));
     }
 
     private Source<EventEnvelope, NotUsed> After(Offset? offset, Of source, byte[] name, bool isLive) =>
         offset is null or NoOffset or Sequence or FromEnd
             ? From((decider, token) =>
-                EventsAsync(source, name, offset, long.MaxValue, isLive, decider, token))
+                EventsAsync(source, name, offset, long.MaxValue, lastOffset: 0, isLive, decider, token))
             : throw new ArgumentException(
                 $"The journal has no offsets of the type {offset.GetType().Name}. Use Sequence, NoOffset "
                 + "or FromEnd.",
@@ -141,11 +169,11 @@ public sealed class RaftReadJournal :
     }
 
     private async IAsyncEnumerable<EventEnvelope> EventsAsync(
-        Of source, byte[] name, Offset? start, long to, bool isLive, Decider decider,
+        Of source, byte[] name, Offset? start, long to, long? lastOffset, bool isLive, Decider decider,
         [EnumeratorCancellation] CancellationToken token)
     {
         var after = start is Sequence sequence ? Math.Max(sequence.Value, 0) : 0;
-        var feed = new Feed(_connection.Client, source, name, isLive) { Starts = _starts };
+        var feed = new Feed(_connection.Client, source, name, isLive) { LastOffset = lastOffset };
         if (start is FromEnd last)
         {
             (after, var head) = await feed.RewindAsync(last.Count, token).ConfigureAwait(false);

@@ -16,7 +16,11 @@ namespace RaftAkka.Persistence.Queries;
 /// <param name="isLive">Whether to wait for more at the end.</param>
 internal sealed class Feed(JournalClient client, Source source, byte[] name, bool isLive)
 {
-    public QueryStarts? Starts { get; init; }
+    /// <summary>
+    /// For an id, the offset of the reader's last event. It is 0 if the reader's sequence number is up to
+    /// date, and null if nobody knows.
+    /// </summary>
+    public long? LastOffset { get; init; } = 0;
 
     /// <summary>The offset before the last events, and the journal's end at that time.</summary>
     public async Task<(long After, long Head)> RewindAsync(long count, CancellationToken token)
@@ -39,12 +43,12 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     {
         // Reads continue from the last item, so only the loss of what the consumer knows fails them. Where
         // positions are no offsets, this offset stands for that.
-        var known = source == Source.Id ? Starts?.OffsetOf(name, after) ?? 0 : 0;
-        for (var isFirst = true; after < to; isFirst = false)
+        var known = LastOffset ?? 0;
+        for (var isFirst = true; after < to || (isFirst && after == long.MaxValue); isFirst = false)
         {
             var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token, known))
                 .ConfigureAwait(false);
-            if (isFirst) await CheckStartAsync(after, page, token).ConfigureAwait(false);
+            if (isFirst && after > 0) await CheckStartAsync(after, page, token).ConfigureAwait(false);
             if (source == Source.Ids && !page.Items.IsEmpty) known = page.LastOffset;
             if (isFirst && source == Source.Id && page.Head > 0 && (!isLive || (after > 0 && known == 0)))
                 known = page.LastOffset;
@@ -77,30 +81,19 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
             var isNew = position > after && position <= to;
             after = Math.Max(after, position);
             if (source == Source.Id) known = Math.Max(known, item.Position);
-            if (source == Source.Id && isNew) Starts?.OnDelivered(name, position, item.Position);
             return isNew;
         }
     }
 
-    // A server checks offsets itself, but it cannot tell the query of an id from the recovery of an actor.
-    private async Task CheckStartAsync(long after, Page first, CancellationToken token)
+    private Task<bool> CheckStartAsync(long after, Page first, CancellationToken stop) => AskAsync(async () =>
     {
-        if (source != Source.Id && after > first.Head) Starts?.WarnOfEnd(after, first.Head);
-        var isDoubtful = after > 0 && Starts?.HasWarned == false;
-        if (source != Source.Id || (after <= first.Head && !isDoubtful)) return;
-
-        var gaps = await AskAsync(() => client.GapsAsync(token, name)).ConfigureAwait(false);
-        var facts = $"The query starts after event {after} of an id whose events end at {first.Head}. ";
-        if (gaps.Behind(after, first.Head) is { } gap) throw new EventsLostException(gap, facts);
-        if (gaps.ErasedAt > 0 && after > first.Head)
-            throw new InvalidOperationException($"{facts}The id was erased. Read it again from its start.");
-        if (gaps.ErasedAt > 0) Starts?.WarnOfReuse(name, after);
-        if (gaps.ErasedAt > 0 || gaps.All is not [var loss, ..]) return;
-
-        var before = await AskAsync(() => client.ReadAsync(source, name, after - 1, after, token))
-            .ConfigureAwait(false);
-        if (!before.ReadItems().Any(item => item.Position <= loss.Survived)) Starts?.WarnOfReuse(name, after);
-    }
+        if (source != Source.Id)
+            QueryStart.CheckOffset(after, first.Head);
+        else
+            await QueryStart.CheckNumberAsync(client, name, after, first, LastOffset is null, stop)
+                .ConfigureAwait(false);
+        return true;
+    });
 
     // Null after a loss, which may have taken only events that the query has passed over.
     private Task<Page?> PollAsync(long seen, CancellationToken token) => AskAsync<Page?>(async () =>

@@ -164,7 +164,6 @@ internal enum LogId
     LeaseNotReleased = 1013, // The release of a lease has failed.
 
     JournalNotStarted = 1100, // The journal's plugin did not start.
-    QueryStartDoubtful = 1101, // A query starts at a position that may make it skip events.
     QuerySkipsEvent = 1102, // A query skips an unreadable event.
     ExportWithoutKeys = 1103, // An export to SQL has left out the idempotency keys.
 

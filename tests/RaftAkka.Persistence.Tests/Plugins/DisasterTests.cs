@@ -109,7 +109,7 @@ public sealed class DisasterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_reader_of_an_id_that_starts_again_behind_a_lost_event_fails_or_is_warned()
+    public async Task A_reader_of_an_id_that_starts_again_behind_a_lost_event_fails()
     {
         var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
         await using var application = Start(members);
@@ -127,20 +127,17 @@ public sealed class DisasterTests : IDisposable
         await using var survivor = Server("survivor", members);
         await application.WriteAsync("a", "second", "third");
 
-        await Assert.ThrowsAsync<EventsLostException>(() => ReadAsync(application, from: 3));
+        await Assert.ThrowsAsync<EventsLostException>(() => ReadAsync(application, from: 3, new Sequence(2)));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => ReadAsync(application, from: 3));
         Assert.Equal(["second", "third"], await ReadAsync(application, from: 2));
-        Assert.Equal(["third"], await ReadAsync(application, from: 3));
+        var second = (await application.AllAsync(application.Queries.CurrentAllEvents()))[1];
+        Assert.Equal(["third"], await ReadAsync(application, from: 3, second.Offset));
 
-        await using var other = Start(members, "akka.loglevel = WARNING");
-        using var inbox = Inbox.Create(other.System);
-        other.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
-        await ReadAsync(other, from: 2);
-        Assert.Equal(["third"], await ReadAsync(other, from: 3));
-        var warning = $"{await inbox.ReceiveAsync(Patience.Limit)}";
-        Assert.Contains("after event 2 of \"a\"", warning, StringComparison.Ordinal);
-
-        static async Task<IEnumerable<object>> ReadAsync(DiaryApplication reader, long from) =>
-            (await reader.AllAsync(reader.Queries.CurrentEventsByPersistenceId("a", from, long.MaxValue)))
+        static async Task<IEnumerable<object>> ReadAsync(
+            DiaryApplication reader, long from, Offset? last = null) =>
+            (await reader.AllAsync(last is null
+                ? reader.Queries.CurrentEventsByPersistenceId("a", from, long.MaxValue)
+                : reader.Queries.CurrentEventsByPersistenceId("a", from, long.MaxValue, last)))
             .Select(found => found.Event);
     }
 

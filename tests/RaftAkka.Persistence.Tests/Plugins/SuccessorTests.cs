@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Persistence.Query;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
@@ -146,9 +147,9 @@ public sealed class SuccessorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_query_that_resumes_after_an_erase_in_another_process_fails_or_is_warned()
+    public async Task A_query_that_resumes_after_an_erase_needs_the_offset_of_its_last_event()
     {
-        await using var application = Start(At(_folder.Path), "akka.loglevel = WARNING");
+        await using var application = Start(At(_folder.Path));
         await application.WriteAsync("a", "old", "old");
         await RaftPersistence.Get(application.System).EraseAsync("a");
         await application.WriteAsync("a", "one");
@@ -157,33 +158,38 @@ public sealed class SuccessorTests : IDisposable
         Assert.Contains("was erased", failure.Message, StringComparison.Ordinal);
 
         await application.WriteAsync("a", "two", "three");
-        using var inbox = Inbox.Create(application.System);
-        application.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
-        Assert.Equal(["three"], await ReadAsync(application, 3));
-        var warning = $"{await inbox.ReceiveAsync(Patience.Limit)}";
-        Assert.Contains("after event 2 of \"a\"", warning, StringComparison.Ordinal);
+        failure = await Assert.ThrowsAsync<InvalidOperationException>(() => ReadAsync(application, 3));
+        Assert.Contains("Also pass the offset", failure.Message, StringComparison.Ordinal);
+
+        // The old events had the offsets 1 and 2, and the erase has taken 3.
+        await Assert.ThrowsAsync<InvalidOperationException>(() => ReadAsync(application, 3, new Sequence(2)));
+        Assert.Equal(["three"], await ReadAsync(application, 3, new Sequence(5)));
+        Assert.Equal(["three"], await ReadAsync(application, 3, Offset.NoOffset()));
+        Assert.Equal(["one", "two", "three"], await ReadAsync(application, 1));
     }
 
-    [Fact]
-    public async Task A_second_reader_does_not_make_the_process_forget_what_the_first_one_knows()
+    [Theory, InlineData(2), InlineData(long.MaxValue)]
+    public async Task A_query_fails_if_it_starts_beyond_the_end(long offset)
     {
         await using var application = Start(At(_folder.Path));
-        await application.WriteAsync("a", "old", "old");
-        await ReadAsync(application, 1);
-        await RaftPersistence.Get(application.System).EraseAsync("a");
-        await application.WriteAsync("a", "one", "two", "three");
+        await application.WriteAsync("a", "one");
+        var queries = application.Queries;
 
-        Assert.Equal(["one"], await ReadAsync(application, 1, to: 1));
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => application.AllAsync(queries.AllEvents(new Sequence(offset))));
 
-        await Assert.ThrowsAsync<InvalidOperationException>(() => ReadAsync(application, 3));
-        Assert.Equal(["two", "three"], await ReadAsync(application, 2));
-        Assert.Equal(["three"], await ReadAsync(application, 3));
+        Assert.Contains("but the journal ends at 1", failure.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => application.AllAsync(queries.CurrentEventsByTag("tag", new Sequence(offset))));
+        Assert.Empty(await application.AllAsync(queries.CurrentEventsByTag("tag", new Sequence(1))));
     }
 
     public void Dispose() => _folder.Dispose();
 
     private static async Task<IEnumerable<object>> ReadAsync(
-        DiaryApplication reader, long from, long to = long.MaxValue) =>
-        (await reader.AllAsync(reader.Queries.CurrentEventsByPersistenceId("a", from, to)))
+        DiaryApplication reader, long from, Offset? last = null) =>
+        (await reader.AllAsync(last is null
+            ? reader.Queries.CurrentEventsByPersistenceId("a", from, long.MaxValue)
+            : reader.Queries.CurrentEventsByPersistenceId("a", from, long.MaxValue, last)))
         .Select(found => found.Event);
 }

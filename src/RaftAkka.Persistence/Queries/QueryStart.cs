@@ -1,0 +1,62 @@
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Queries;
+
+/// <summary>
+/// Refuses a start at which a query would skip events. Every read is linearizable, so a replica that lags
+/// causes no refusal.
+/// </summary>
+internal static class QueryStart
+{
+    public static void CheckOffset(long after, long end)
+    {
+        if (after > end)
+            throw new InvalidOperationException(
+                $"The query starts after offset {after}, but the journal ends at {end}, so it would skip the "
+                + "events in between. Pass an offset of this journal, or FromEnd(1) for its last event.");
+    }
+
+    /// <summary>A server cannot do this, because it takes the query for the recovery of an actor.</summary>
+    /// <param name="client">The journal.</param>
+    /// <param name="id">The persistence id.</param>
+    /// <param name="after">The sequence number of the reader's last event, above 0.</param>
+    /// <param name="first">The query's first page.</param>
+    /// <param name="isBare">Whether the reader has said nothing about the age of that number.</param>
+    /// <param name="token">Ends the reads.</param>
+    public static async Task CheckNumberAsync(
+        JournalClient client, byte[] id, long after, Page first, bool isBare, CancellationToken token)
+    {
+        if (after <= first.Head && !isBare) return;
+
+        var status = await client.QueryAsync(new ReadOutcomes(id, []) { WithNumbering = true }, token)
+            .ConfigureAwait(false);
+        var gaps = status.Gaps;
+        var facts = $"The query starts after event {after} of an id whose events end at {first.Head}. ";
+        if (gaps.Behind(after, first.Head) is { } behind) throw new EventsLostException(behind, facts);
+        if (gaps.ErasedAt > 0 && after > first.Head)
+            throw new InvalidOperationException($"{facts}The id was erased. Read it again from its start.");
+
+        // An aggregate's numbers begin above those of its erased events.
+        if (gaps.ErasedAt > 0 && !(status.Numbering.Skipped is [(0, var erased), ..] && after > erased))
+            throw Ambiguous(facts, "The id was erased");
+
+        // No event from before a loss has a number above the offset at which the journal resumed.
+        var loss = gaps.All.FirstOrDefault(gap => gap.Resumed > after);
+        if (loss == default || Survives(first)) return;
+        if (status.Numbering.Skips(after)) throw new EventsLostException(loss, facts);
+
+        var last = new ReadPage(Source.Id, id, after - 1, after);
+        if (!Survives(await client.QueryAsync(last, token).ConfigureAwait(false)))
+            throw Ambiguous(facts, "The journal was restored or recovered");
+
+        bool Survives(Page page) => page.ReadItems().Any(item => item.Position <= loss.Survived);
+    }
+
+    private static InvalidOperationException Ambiguous(string facts, string cause) => new(
+        $"{facts}{cause}, so that number can stand for an event that is gone, and the query would then skip "
+        + "events. Also pass the offset of your last event, or NoOffset if the number is up to date. "
+        + "Otherwise read the id again from its start.");
+}
