@@ -19,7 +19,7 @@ internal sealed record ImportKeys(ReadOnlyMemory<byte> Groups) : JournalCommand;
 /// Copies the revisions and keys of aggregates. Generated keys stay behind: their calls have ended with the
 /// application.
 /// </summary>
-internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
+internal sealed class KeyCopies(IStateWriter state, Counters counters, IdTable ids, OutcomeTable outcomes)
 {
     // A copy compares whole groups, also those of an earlier release's file. So these two never change.
     private const int GroupKeysMax = 500;
@@ -52,6 +52,7 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
         {
             var id = ids.FindOrAdd(group.Id);
             outcomes.SetHead(id, new(group.Revision));
+            UndeleteSkipped(group.Id, id);
             foreach (var (text, record, outcome) in group.Keys)
                 if (Encoding.UTF8.GetBytes(text) is var name && outcomes.TryFree(id.Record.Number, name))
                     outcomes.Add(
@@ -59,6 +60,18 @@ internal sealed class KeyCopies(IdTable ids, OutcomeTable outcomes)
         }
 
         return Done.Instance;
+    }
+
+    // The import has taken the numbers below an id's first event for deleted ones. But an aggregate begins
+    // after its erased events, or after a gap.
+    private void UndeleteSkipped(byte[] name, KnownId id)
+    {
+        var before = id.Record.DeletedTo;
+        if (before == 0 || !counters.HasCatalog) return;
+
+        if (before == EraseMarks.Find(state, name).SequenceNr
+            || counters.Gaps.All.Any(gap => gap.Resumed == before))
+            (id.Record = id.Record with { DeletedTo = 0 }).Write(state, name);
     }
 
     private static ExportKeys Fill(KeyGroup group, ExportKeys start, IStateReader view, long expired)

@@ -12,30 +12,42 @@ namespace RaftAkka.Persistence.State;
 /// <param name="Revision">Its last <see cref="AggregateHead.Revision"/>; 0 for a plain actor.</param>
 /// <param name="SequenceNr">The number of its aggregate's last event; 0 for a plain actor.</param>
 internal readonly record struct EraseMark(
-    long Offset, long Erases = 0, long Revision = 0, long SequenceNr = 0);
-
-/// <summary>Stores each <see cref="EraseMark"/> under a hash of its id.</summary>
-internal static class EraseMarks
+    long Offset, long Erases = 0, long Revision = 0, long SequenceNr = 0)
 {
-    /// <summary>The offset of an id's last erase; 0 if there was none.</summary>
-    public static long OffsetOf(IStateReader view, ReadOnlySpan<byte> id) => Find(view, id).Offset;
-
-    public static EraseMark Find(IStateReader view, ReadOnlySpan<byte> id)
+    public static EraseMark Decode(ReadOnlySpan<byte> stored)
     {
-        if (view.Find(KeyOf(id)) is not { } stored) return default;
-
         var fields = new Unpacker(stored);
         var offset = fields.Number();
         return fields.HasMore ? new(offset, fields.Number(), fields.Number(), fields.Number()) : new(offset);
     }
 
+    public Packer WriteTo(Packer fields) => Erases > 0
+        ? fields.Number(Offset).Number(Erases).Number(Revision).Number(SequenceNr)
+        : fields.Number(Offset);
+}
+
+/// <summary>Stores each <see cref="EraseMark"/> under a hash of its id.</summary>
+internal static class EraseMarks
+{
+    public const int HashBytes = 8;
+
+    /// <summary>The offset of an id's last erase; 0 if there was none.</summary>
+    public static long OffsetOf(IStateReader view, ReadOnlySpan<byte> id) => Find(view, id).Offset;
+
+    public static EraseMark Find(IStateReader view, ReadOnlySpan<byte> id) =>
+        view.Find(KeyOf(id)) is { } stored ? EraseMark.Decode(stored) : default;
+
+    /// <summary>The marks in the order of their hashes, after one of those.</summary>
+    public static IStateCursor ScanAfter(IStateReader view, ReadOnlySpan<byte> hash) =>
+        view.Scan([.. KeyOfHash(hash), 0], "Z"u8);
+
+    public static byte[] KeyOfHash(ReadOnlySpan<byte> hash) => [(byte)'Y', .. hash];
+
     public static void Put(IStateWriter state, ReadOnlySpan<byte> id, EraseMark mark)
     {
         using var value = new Packer();
-        value.Number(mark.Offset);
-        if (mark.Erases > 0) value.Number(mark.Erases).Number(mark.Revision).Number(mark.SequenceNr);
-        state.Put(KeyOf(id), value.Written);
+        state.Put(KeyOf(id), mark.WriteTo(value).Written);
     }
 
-    private static byte[] KeyOf(ReadOnlySpan<byte> id) => [(byte)'Y', .. SHA256.HashData(id)[..8]];
+    private static byte[] KeyOf(ReadOnlySpan<byte> id) => KeyOfHash(SHA256.HashData(id).AsSpan(0, HashBytes));
 }

@@ -125,7 +125,7 @@ public sealed class JournalMachine :
             AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
             StoreOffset { Effects.Count: > 0 } => new(command.Length),
             ImportEvents import => new(import.Items.Length + (2 * import.CommandIds?.Length ?? 0)),
-            ImportReminders or ImportProjections or ImportViews => new(command.Length),
+            ImportReminders or ImportProjections or ImportMarks or ImportViews => new(command.Length),
 
             // A kept event is written a second time. The delete frees those that lack the tags of the views.
             DeleteEvents delete when _state?.Holds.Of(delete.Id) is [_, ..] holds =>

@@ -43,6 +43,7 @@ internal static class JournalReads
             ListTroubled query => AnswerCodec.Encode(StatusReads.List(query, view)),
             ReadDeliveries query => StatusReads.Read(query, view).Encode(),
             ExportKeys query => DecisionAnswers.Encode(KeyCopies.Read(query, view, items)),
+            ExportMarks query => AnswerCodec.Encode(MarkCopies.Read(query, view, items)),
             FindSnapshot query => AnswerCodec.Encode(SnapshotReads.Find(query, view, end.LastOffset, items)),
             ReadChunk query => SnapshotReads.Chunk(query, view),
             ListReminders query => AnswerCodec.Encode(ReminderReads.List(query, view)),

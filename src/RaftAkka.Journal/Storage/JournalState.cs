@@ -57,7 +57,7 @@ internal sealed class JournalState
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
         _decisions =
             new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders, state);
-        _keyCopies = new KeyCopies(ids, outcomes);
+        _keyCopies = new KeyCopies(state, Counters, ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
         _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
@@ -124,6 +124,9 @@ internal sealed class JournalState
 
         return command switch
         {
+            // An import brings the marks of erases before the snapshots, which may be ahead of their events.
+            StageChunk or StoreSnapshot when _importLock.IsHeld && Counters.HasCatalog => null,
+            ImportMarks when !_importLock.IsHeld => new NotImporting(),
             WriteEvents write when _erasures.HasErased(write.Id.Span, write.Known) => new WriterConflict(0),
             StageChunk stage when _erasures.HasErased(stage.Id.Span, stage.Known) => new UploadGone(),
             StoreSnapshot { KnownOffset: null } save when _erasures.HasErased(save.Id.Span, save.SequenceNr)
@@ -165,6 +168,7 @@ internal sealed class JournalState
         ImportProjections import => _import.Import(import),
         ImportViews import => _viewPairs.Import(import),
         ImportKeys import => _keyCopies.Import(import),
+        ImportMarks import => MarkCopies.Import(import, _state, Counters.LastOffset),
         EndImport end => _import.End(end),
         AdoptCatalog => _catalog.Adopt(),
         ChangeCatalog change => _catalog.Change(change),

@@ -35,6 +35,7 @@ internal static class CommandCheck
         if (command is ChangeCatalog change) CatalogEntry.ReadAll(change.Entries);
         if (command is ChangeMessages messages) MessageEdit.ReadAll(messages.Edits.Span);
         if (command is ImportKeys keys) KeyGroup.ReadAll(keys.Groups.Span);
+        if (command is ImportMarks marks) MarkCopies.Check(marks.Pairs);
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
@@ -54,7 +55,7 @@ internal static class CommandCheck
         StoreLargeDecision => RepeatedHeaders.PackedBytesMax,
         WriteEvents or ImportProjections or StoreDecisions or ImportKeys or ChangeCatalog =>
             JournalLimits.WriteBytesMax,
-        ChangeMessages or ImportPauses => JournalLimits.WriteBytesMax,
+        ChangeMessages or ImportMarks or ImportPauses => JournalLimits.WriteBytesMax,
         RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
         ImportEvents or ImportViews or StoreOffset =>
             JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,

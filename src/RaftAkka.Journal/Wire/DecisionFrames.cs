@@ -1,6 +1,7 @@
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Wire;
@@ -25,6 +26,8 @@ internal static class DecisionFrames
         ExportKeys export =>
             new(FrameKind.ExportKeys, Source.All, default) { N1 = export.Owner, Data = export.From },
         ImportKeys import => new(FrameKind.ImportKeys, Source.All, default) { Data = import.Groups },
+        ExportMarks export => new(FrameKind.ExportMarks, Source.All, default) { Data = export.After },
+        ImportMarks import => new(FrameKind.ImportMarks, Source.All, default) { Data = import.Pairs.Bytes },
         AdoptHeaders => new(FrameKind.AdoptHeaders, Source.Id, default),
         ReadUseOfHeaders => new(FrameKind.ReadUseOfHeaders, Source.Id, default),
         _ => null,
@@ -41,6 +44,8 @@ internal static class DecisionFrames
         FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
         FrameKind.ExportKeys => new ExportKeys(Owner: frame.N1, From: frame.Data),
         FrameKind.ImportKeys => new ImportKeys(frame.Data),
+        FrameKind.ExportMarks => new ExportMarks(After: frame.Data),
+        FrameKind.ImportMarks => new ImportMarks(new PairPage(frame.Data)),
         FrameKind.AdoptHeaders => new AdoptHeaders(),
         FrameKind.ReadUseOfHeaders => new ReadUseOfHeaders(),
         _ => null,

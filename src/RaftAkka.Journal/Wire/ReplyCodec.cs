@@ -92,7 +92,7 @@ internal static class ReplyCodec
             (ReplyCode.Conflict, StoreDecisions) => new WriterConflict(Highest: frame.N1),
             (ReplyCode.Conflict, ChangeCatalog) => new CatalogChanged(),
             (ReplyCode.Conflict, ChangeMessages or PauseDeliveries) => new ImportUnfinished(),
-            (ReplyCode.Conflict, ImportKeys or ImportPauses) => new NotImporting(),
+            (ReplyCode.Conflict, ImportKeys or ImportMarks or ImportPauses) => new NotImporting(),
             (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
             (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),
             (ReplyCode.Conflict, StoreOffset or ResetProjection) => new UnknownOffset(),

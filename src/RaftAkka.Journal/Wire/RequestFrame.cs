@@ -91,6 +91,8 @@ internal enum FrameKind
     SkipViewEvent = 124,
     ListSkips = 125,
     StoreLargeDecision = 126,
+    ImportMarks = 127,
+    ExportMarks = 128,
 }
 
 /// <summary>
@@ -182,7 +184,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
                 + "upgrade the servers");
 
         var fields = new Unpacker(bytes.Span[2..]);
-        var kind = (FrameKind)fields.Number(sbyte.MaxValue);
+        var kind = (FrameKind)fields.Number(byte.MaxValue);
         var source = (Source)fields.Number((long)Source.Ids);
         var level = (byte)(version - Version);
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
@@ -248,6 +250,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         FrameKind.ImportEvents or FrameKind.EndImport or FrameKind.SkipEvent => source == Source.All,
         FrameKind.ImportProjections or FrameKind.ExportProjections => source == Source.All,
         FrameKind.ExportCommandIds or FrameKind.ExportKeys or FrameKind.ImportKeys => source == Source.All,
+        FrameKind.ImportMarks or FrameKind.ExportMarks => source == Source.All,
         FrameKind.ChangeReminders => source is Source.Id or Source.All,
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
         >= FrameKind.RegisterView and <= FrameKind.ExportViews => source == Source.All,

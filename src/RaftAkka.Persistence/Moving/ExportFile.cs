@@ -65,6 +65,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
                 throw Invalid(
                     $"version {header.Version} of the format has no "
                     + (record.HasHeaders() ? "headers"
+                        : record is RawErase ? "erases"
                         : record is RawCatalogEntry ? "catalog"
                         : record is RawPauses or RawReminder ? "status of messages"
                         : record is RawAggregate ? "aggregates" : "command ids"));
@@ -130,6 +131,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     private static int VersionFor(RawRecord record) => record switch
     {
+        RawErase => VersionWithCatalog,
         RawCatalogEntry or RawPauses or RawReminder { Status: not null } => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,

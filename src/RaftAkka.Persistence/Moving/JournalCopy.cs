@@ -144,6 +144,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                 RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
                 RawAggregate aggregate => aggregate.Keys.All(key => key is not null),
                 RawCatalogEntry entry => entry is { Revision: >= 0, Offset: >= 0 },
+                RawErase erase => erase.Offset > 0 && erase.Offset <= lastOffset,
                 RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,
                 _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 }
                     or RawReminder or RawProjection or RawView or RawPauses,

@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.State;
 using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Moving;
@@ -44,6 +45,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         foreach (var (id, page) in ForIds(isImport, id => ReadAsync(isImport, Source.Id, id, 0, 0)))
             if (page.Head > 0) yield return new RawId(id, page.Head);
 
+        // The import of an aggregate needs its mark.
+        for (var marks = MarksAfter([]); marks is [.., var last]; marks = MarksAfter(last.Key))
+            foreach (var (hash, mark) in marks) yield return RawErase.Of(hash, EraseMark.Decode(mark));
         for (var keys = KeysFrom(new(0, default)); !keys.Groups.IsEmpty; keys = KeysFrom(keys.Next))
             foreach (var group in KeyGroup.ReadAll(keys.Groups.Span)) yield return RawAggregate.Of(group);
 
@@ -77,6 +81,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         try
         {
             Encode(record);
+            _getsCatalog |= record is RawErase;
             _getsHeaders |= record.HasHeaders();
             _getsCatalog |= record is RawCatalogEntry or RawPauses or RawReminder { Status: not null };
             return record;
@@ -94,7 +99,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         if (_getsCatalog) Execute(new AdoptCatalog());
 
         using Packer items = new(), reminders = new(), projections = new(), views = new();
-        using Packer commandIds = new(), keys = new(), catalog = new();
+        using Packer commandIds = new(), keys = new(), catalog = new(), marks = new();
         var (saves, edits) = (new List<Task>(), 0);
         var (isLocked, hasCatalog, offset, bytes) = (false, false, 0L, 0L);
         foreach (var record in records)
@@ -124,6 +129,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
         Packer BufferOf(RawRecord record) => record switch
         {
+            RawErase => marks,
             RawReminder => reminders,
             RawProjection => projections,
             RawView => views,
@@ -141,6 +147,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             Execute(commandIds.Length > 0 ? import with { CommandIds = commandIds.ToArray() } : import);
             commandIds.Clear();
             _lastOffset = to;
+            if (marks.Length > 0) Execute(new ImportMarks(new PairPage(marks.ToArray())));
+            marks.Clear();
             if (edits > 0) Execute(new ImportReminders(reminders.ToArray()));
             if (projections.Length > 0) Execute(new ImportProjections(new PairPage(projections.ToArray())));
             if (views.Length > 0 && new PairPage(views.ToArray()) is var page)
@@ -185,6 +193,10 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         {
             aggregate.WriteTo(item);
             limit -= BatchBytes;
+        }
+        else if (record is RawErase erase)
+        {
+            erase.WriteTo(item);
         }
         else if (record is RawCatalogEntry entry)
         {
@@ -255,6 +267,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>
         Wait(client.QueryAsync(new ExportProjections(key), default)).ReadPairs();
+
+    private List<(byte[] Key, byte[] Value)> MarksAfter(byte[] hash) =>
+        Wait(client.QueryIfKnownAsync(new ExportMarks(hash), default))?.ReadPairs() ?? [];
 
     private KeyPage KeysFrom(ExportKeys query) =>
         Wait(client.QueryAsync(query, default));

@@ -11,6 +11,7 @@ namespace RaftAkka.Persistence.Moving;
 
 /// <summary>A part of a journal as it is stored. Its JSON is one line of an export file.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
+[JsonDerivedType(typeof(RawErase), "erase")]
 [JsonDerivedType(typeof(RawEvent), "event"), JsonDerivedType(typeof(RawSnapshot), "snapshot")]
 [JsonDerivedType(typeof(RawId), "id"), JsonDerivedType(typeof(RawLastOffset), "lastOffset")]
 [JsonDerivedType(typeof(RawHeader), "header"), JsonDerivedType(typeof(RawEnd), "end")]

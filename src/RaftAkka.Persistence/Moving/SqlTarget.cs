@@ -25,6 +25,10 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
         if (record is RawSnapshot taken) return taken with { Timestamp = new(taken.Timestamp.Ticks) };
         if (record is RawCatalogEntry) return null;   // Only our own journal compares releases with it.
         if (record is RawPauses) return null;   // SQL takes nothing that they hold back.
+        if (record is RawErase erase)
+            return dropsMetadata || erase.SequenceNr == 0 ? null : throw new InvalidDataException(
+                "SQL has no table for the last versions of erased aggregates, so an id that is used again "
+                + "could repeat one. Set DropMetadata.");
         if (record is RawGap gap)
             return dropsMetadata ? null : throw new InvalidDataException(
                 $"The journal has lost events after offset {gap.Survived} in a restore or forced recovery, "

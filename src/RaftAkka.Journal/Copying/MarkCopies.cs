@@ -1,0 +1,44 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Copying;
+
+/// <summary>Reads a page of <see cref="EraseMark"/>s, after the hash of an id. The last is empty.</summary>
+internal sealed record ExportMarks(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
+
+/// <summary>Stores the pairs that <see cref="ExportMarks"/> has read.</summary>
+internal sealed record ImportMarks(PairPage Pairs) : JournalCommand;
+
+/// <summary>The marks of erased ids in a copy: pairs of an id's hash and its stored mark.</summary>
+internal static class MarkCopies
+{
+    /// <summary>Answers the query. A mark of 0.8.0 has no numbers, and stays behind.</summary>
+    public static PairPage Read(ExportMarks query, IStateReader view, Packer items)
+    {
+        using var marks = EraseMarks.ScanAfter(view, query.After.Span);
+        while (items.Length < Page.BytesMax && marks.MoveNext())
+            if (EraseMark.Decode(marks.Value).Erases > 0) items.Bytes(marks.Key[1..]).Bytes(marks.Value);
+        return new PairPage(items.WrittenMemory);
+    }
+
+    /// <exception cref="InvalidDataException">A pair is no mark.</exception>
+    public static void Check(PairPage page)
+    {
+        foreach (var (hash, value) in page.ReadPairs())
+            if (hash.Length != EraseMarks.HashBytes || EraseMark.Decode(value) is not
+                { Erases: > 0 and < Gaps.Limit, Revision: < Gaps.Limit, SequenceNr: < Gaps.Limit })
+                throw new InvalidDataException("the mark of an erase has an invalid hash or number");
+    }
+
+    public static JournalReply Import(ImportMarks import, IStateWriter state, long lastOffset)
+    {
+        // A mark beyond the end would outdate every writer of its id.
+        var pairs = import.Pairs.ReadPairs();
+        if (pairs.Exists(pair => EraseMark.Decode(pair.Value).Offset > lastOffset)) return new NotImporting();
+
+        foreach (var (hash, value) in pairs) state.Put(EraseMarks.KeyOfHash(hash), value);
+        return Done.Instance;
+    }
+}
