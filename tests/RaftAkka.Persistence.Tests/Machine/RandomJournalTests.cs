@@ -138,6 +138,13 @@ public sealed class RandomJournalTests : IDisposable
             var to = random.Next(2) == 0 ? long.MaxValue : random.NextInt64(end + 2);
             var feed =
                 new Feed(_journal.Client, source, source is Source.Id or Source.Tag ? Name(name) : [], false);
+            if (source != Source.Id && after > end && after < to)
+            {
+                await Assert.ThrowsAsync<InvalidOperationException>(
+                    () => ListAsync(feed.ReadAsync(after, to, default)));
+                continue;
+            }
+
             var items = await ListAsync(feed.ReadAsync(after, to, default));
 
             Assert.Equal(Expected(source, name, after, to), items.Select(item => item.Position));
