@@ -82,18 +82,20 @@ public sealed class LossTests : IDisposable
         Assert.Equal([2, Today + 1, Today + 2], await TakeAsync(Open(Source.All, "", 1), 3));
         Assert.Equal((Today, Today + 2), await feed.RewindAsync(2, default));
         Assert.Equal((1, Today + 2), await feed.RewindAsync(3, default));
-        Assert.False(await Open(Source.All, "", long.MaxValue - 1, isLive: false).MoveNextAsync());
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => Open(Source.All, "", long.MaxValue - 1, isLive: false).MoveNextAsync().AsTask());
     }
 
     [Fact]
-    public async Task Without_a_loss_a_query_may_start_beyond_the_end()
+    public async Task Without_a_loss_only_a_query_of_an_id_may_start_beyond_the_end()
     {
         Writes("a", after: 0, count: 1);
-        var (ofAll, ofId) = (TakeAsync(Open(Source.All, "", 2), 1), TakeAsync(Open(Source.Id, "a", 2), 1));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => TakeAsync(Open(Source.All, "", 2), 1));
+        var ofId = TakeAsync(Open(Source.Id, "a", 2), 1);
 
         Writes("a", after: 1, count: 2);
 
-        Assert.Equal((3, 3), ((await ofAll)[0], (await ofId)[0]));
+        Assert.Equal(3, (await ofId)[0]);
     }
 
     [Fact]
