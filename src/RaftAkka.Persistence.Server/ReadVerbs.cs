@@ -121,11 +121,18 @@ internal sealed class ReadVerbs(ToolConsole console)
             // Scripts take the last column of a line as its payload, so a pipe gets no further one.
             if (run.IsJson || plainLines is not null || console.OutIsTerminal)
                 events = new EventCommandIds(run.Journal, feed, console).AddToAsync(events, run.Stop);
-            return plainLines is not null
-                ? await WriteAsync(run, events.Select(plainLines.Format))
-                : await WriteAsync(
-                    run, events.Select(one => Line(run, one) + HeadersColumn(console, run, one.Headers)),
-                    "OFFSET", "ID", "NUMBER", "TIME", "TAGS", "MANIFEST", "PAYLOAD");
+            try
+            {
+                return plainLines is not null
+                    ? await WriteAsync(run, events.Select(plainLines.Format))
+                    : await WriteAsync(
+                        run, events.Select(one => Line(run, one) + HeadersColumn(console, run, one.Headers)),
+                        "OFFSET", "ID", "NUMBER", "TIME", "TAGS", "MANIFEST", "PAYLOAD");
+            }
+            catch (InvalidOperationException e)
+            {
+                throw ToolException.Failed(e.Message);   // The start is beyond the end, or the id is erased.
+            }
         });
 
         static bool IsFormat(SymbolResult given) =>

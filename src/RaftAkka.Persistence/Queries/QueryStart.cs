@@ -16,7 +16,7 @@ internal static class QueryStart
         if (after > end)
             throw new InvalidOperationException(
                 $"The query starts after offset {after}, but the journal ends at {end}, so it would skip the "
-                + "events in between. Pass an offset of this journal, or FromEnd(1) for its last event.");
+                + "events in between. Pass an offset of this journal.");
     }
 
     /// <summary>A server cannot do this, because it takes the query for the recovery of an actor.</summary>

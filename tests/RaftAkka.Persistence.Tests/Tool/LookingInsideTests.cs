@@ -47,6 +47,7 @@ public sealed class LookingInsideTests : IDisposable
         Assert.Equal(["\"s2\"", "\"s1\""],
             (await tool.LinesAsync("snapshots", "a")).Select(line => line.Split('\t')[4]));
         Assert.Empty(await tool.LinesAsync("events", "--tag", "none"));
+        await tool.FailsAsync(1, "but the journal ends at 3", "events", "--after", "4");
 
         await tool.FailsAsync(1, @"no events and no snapshot of the id 'c\n'", "events", "c\n");
         await tool.FailsAsync(1, "no events and no snapshot", "snapshots", "c");
