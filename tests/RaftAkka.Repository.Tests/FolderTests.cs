@@ -38,7 +38,7 @@ public sealed partial class FolderTests
         ["RaftAkka.Etcd"] = ". Http Services Calls Import Auth Configuration",
         ["RaftAkka.Journal"] = """
             Storage Wire Copying Erasing Views Projections Decisions Reminders Snapshots Events Catalog State
-            Formats Rocks
+            Headers Formats Rocks
             """,
         ["RaftAkka.Persistence"] = """
             . Handling Connections Inspecting Entities Moving Queries Catalog Shapes Calls Headers Json

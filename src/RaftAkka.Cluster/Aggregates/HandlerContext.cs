@@ -57,12 +57,10 @@ public sealed class HandlerContext
 
     /// <summary>
     /// A key of 32 hexadecimal digits to pass on to another service. It is the same in each run for one
-    /// command or message, and differs between aggregates even if their callers use the same key.
+    /// command or message, and differs between aggregates even if their callers use the same key. The key of
+    /// a message or a reminder follows from the key of its cause, so it is also the same after a restore,
+    /// unless the chain begins with a command without a key.
     /// </summary>
-    /// <remarks>
-    /// After a restore, a decision that is made again sends its messages with new keys. For a payment, pass
-    /// on a key from your own data instead, such as the subscription's id and the number of its period.
-    /// </remarks>
     public string IdempotencyKey => field ??= _input.MakeKey();
 
     /// <summary>Is canceled at the handler's time limit, after which its result is ignored.</summary>

@@ -15,14 +15,16 @@ public sealed class Reminder
         (Stored, _store, _message) = (stored, store, new(() => store.ReadMessage(stored)));
 
     /// <summary>
-    /// For deduplication: the same in each attempt, but new for each repetition and each replacement.
+    /// For deduplication: the same in each attempt, but new for each repetition and each replacement. That
+    /// of an aggregate's message follows from its cause, as <c>HandlerContext.IdempotencyKey</c> does.
     /// </summary>
     public Guid Id
     {
         get
         {
             Span<byte> bytes = stackalloc byte[16];
-            BinaryPrimitives.WriteInt128BigEndian(bytes, new Int128((ulong)Stored.Token, (ulong)Stored.Due));
+            BinaryPrimitives.WriteUInt128BigEndian(
+                bytes, Stored.Identity ?? new UInt128((ulong)Stored.Token, (ulong)Stored.Due));
             return new Guid(bytes, bigEndian: true);
         }
     }

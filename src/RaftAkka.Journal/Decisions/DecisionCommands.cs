@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// </summary>
 internal sealed class DecisionCommands(
     Counters counters, IdTable ids, CommandIdTable commandIds, OutcomeTable outcomes, EventCommands events,
-    Losses losses, ReminderCommands reminders, IStateReader state)
+    Losses losses, ReminderCommands reminders, IStateReader state, MessageIdentities identities)
 {
     /// <param name="write">A valid write.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
@@ -20,7 +20,7 @@ internal sealed class DecisionCommands(
     {
         outcomes.Expire(now);
         var decisions = StoredDecision.ReadAll(write.Decisions);
-        var edits = decisions.ConvertAll(EditsOf);
+        var edits = decisions.ConvertAll(decision => EditsOf(write, decision));
         var found = ids.Find(write.Id.Span);
         if ((FindConflict(write, found) ?? FindUsedKey(decisions, found) ?? CheckEdits(edits)) is { } refusal)
             return refusal;
@@ -43,9 +43,10 @@ internal sealed class DecisionCommands(
     }
 
     // The acknowledgement comes first, because a handler may schedule its own reminder again.
-    private static List<ReminderEdit> EditsOf(StoredDecision decision)
+    private List<ReminderEdit> EditsOf(StoreDecisions write, StoredDecision decision)
     {
         var edits = ReminderEdit.ReadAll(decision.Edits.Span);
+        identities.Assign(write.Id.Span, decision.Cause, edits);
         for (var at = 0; at < edits.Count && !decision.Trace.IsEmpty; at++)
             edits[at] = edits[at] with
             {

@@ -201,7 +201,8 @@ internal sealed class ReminderCommands(
         table.Put(old, DueAt(wanted, start), writer);
     }
 
-    // The next time follows the last claim, so the times that passed in an outage are skipped.
+    // The next time follows the last claim, so the times that passed in an outage are skipped. The identity
+    // counts those too, or a time after a restore would get the identity of a lost one.
     private void Acknowledge(ReminderRow old)
     {
         var (due, interval) = (old.Reminder.Due, old.Reminder.Interval);
@@ -212,7 +213,8 @@ internal sealed class ReminderCommands(
         }
 
         var skipped = Math.Max(0, old.Reminder.Claimed - due) / interval;
-        table.Put(old, DueAt(old.Reminder, due + (skipped * interval) + interval), old.Writer);
+        var next = old.Reminder with { Identity = old.Reminder.Identity + (UInt128)(skipped + 1) };
+        table.Put(old, DueAt(next, due + (skipped * interval) + interval), old.Writer);
     }
 
     private static StoredReminder DueAt(StoredReminder reminder, long time)

@@ -49,8 +49,8 @@ internal sealed record ReminderEdit(
         using var fields = new Packer();
         foreach (var (action, reminder, delay, limit) in edits)
         {
-            var keepsStatus = reminder.Status is null || action == ReminderAction.Import;
-            (keepsStatus ? reminder : reminder with { Status = null })
+            var keepsAll = !reminder.NeedsLevelOfCatalog || action == ReminderAction.Import;
+            (keepsAll ? reminder : reminder with { Status = null, Identity = null })
                 .WriteTo(fields.Number((long)action).Number(delay).Number(limit));
         }
 

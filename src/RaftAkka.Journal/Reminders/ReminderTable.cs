@@ -51,6 +51,7 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         var (serial, writer) = (fields.Number(), fields.Number());
         var reminder = StoredReminder.OfName(name).WithBody(ref fields);
         if (fields.HasMore) reminder = reminder with { Trace = fields.Bytes().ToArray() };
+        if (fields.HasMore) reminder = reminder with { Identity = StoredReminder.ReadIdentity(ref fields) };
         if (fields.HasMore) reminder = reminder with { Status = MessageStatus.Read(ref fields) };
         return new ReminderRow(reminder, serial, writer);
     }
@@ -80,7 +81,8 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         if (place.CompareTo(queue.First) < 0) queue.First = place;
         using var value = new Packer();
         reminder.WriteBody(value.Number(queue.LastSerial).Number(writer));
-        if (reminder.Trace is not [] || reminder.Status is not null) value.Bytes(reminder.Trace);
+        if (reminder.Trace is not [] || reminder.NeedsLevelOfCatalog) value.Bytes(reminder.Trace);
+        if (reminder.NeedsLevelOfCatalog) reminder.WriteIdentity(value);
         reminder.Status?.WriteTo(value);
         StatusIndex.Replace(state, queue, name, old?.Reminder.Status, reminder.Status);
         state.Put(KeyOf(name), value.Written);

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
 using RaftAkka.Persistence.Formats;
@@ -11,14 +12,21 @@ namespace RaftAkka.Persistence.Reminders;
 /// <param name="Key">Tells the reminders of one recipient apart.</param>
 internal sealed record StoredReminder(string Recipient, string Key)
 {
-    // The flags after the names. Release 0.8.0 refuses the second one.
-    private const int HasWriter = 1, HasStatus = 2;
+    // The flags after the names. Release 0.8.0 knows only the first one.
+    private const int HasWriter = 1, HasStatus = 2, HasIdentity = 4;
+    private const int IdentityBytes = 16;
 
     /// <summary>The last time that a <see cref="DateTime"/> holds. Sums of two do not overflow.</summary>
     public static readonly long TicksMax = DateTime.MaxValue.Ticks;
 
     /// <summary>A random number that tells it from those that it replaces, even after a restore.</summary>
     public long Token { get; init; }
+
+    /// <summary>
+    /// Its idempotency key, which follows from its cause. It is null unless an aggregate's decision has
+    /// scheduled it at feature level 7. A restore repeats it, so it must never stand in for the token.
+    /// </summary>
+    public UInt128? Identity { get; init; }
 
     public long Due { get; init; }
 
@@ -49,6 +57,9 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>Null while it has only been claimed, and always before feature level 7.</summary>
     public MessageStatus? Status { get; init; }
 
+    /// <summary>Whether it has a part that only feature level 7 knows, and only an import may send.</summary>
+    public bool NeedsLevelOfCatalog => Status is not null || Identity is not null;
+
     /// <summary>The number of its claims since the last outcome of a run.</summary>
     public int OpenClaims => Attempts - (Status?.SettledClaims ?? 0);
 
@@ -73,18 +84,26 @@ internal sealed record StoredReminder(string Recipient, string Key)
     }
 
     /// <param name="fields">The bytes.</param>
-    /// <param name="mayHaveStatus">Only answers and imports have one.</param>
+    /// <param name="mayHaveStatus">Only answers and imports have one, or an identity.</param>
     public static StoredReminder Read(ref Unpacker fields, bool mayHaveStatus = true)
     {
         var recipient = Text(ref fields, JournalLimits.ReminderNameBytesMax);
         var key = Text(ref fields, JournalLimits.ReminderNameBytesMax);
-        var flags = fields.Number(mayHaveStatus ? HasWriter | HasStatus : HasWriter);
+        var flags = fields.Number(mayHaveStatus ? HasWriter | HasStatus | HasIdentity : HasWriter);
         return new StoredReminder(recipient, key)
         {
             Writer = (flags & HasWriter) == 0 ? null : Text(ref fields, JournalLimits.IdBytesMax),
             Status = (flags & HasStatus) == 0 ? null : MessageStatus.Read(ref fields),
+            Identity = (flags & HasIdentity) == 0 ? null : ReadIdentity(ref fields),
         }.WithBody(ref fields);
     }
+
+    public static UInt128? ReadIdentity(ref Unpacker fields) => fields.Bytes() switch
+    {
+        [] => null,
+        { Length: IdentityBytes } bytes => BinaryPrimitives.ReadUInt128BigEndian(bytes),
+        _ => throw new InvalidDataException($"a reminder's identity must have {IdentityBytes} bytes"),
+    };
 
     public static List<StoredReminder> ReadAll(ReadOnlySpan<byte> bytes)
     {
@@ -107,13 +126,25 @@ internal sealed record StoredReminder(string Recipient, string Key)
     public Packer WriteTo(Packer fields)
     {
         fields.Text(Recipient).Text(Key);
-        fields.Number((Writer is null ? 0 : HasWriter) | (Status is null ? 0 : HasStatus));
+        fields.Number(
+            (Writer is null ? 0 : HasWriter) | (Status is null ? 0 : HasStatus)
+            | (Identity is null ? 0 : HasIdentity));
         if (Writer is not null) fields.Text(Writer);
         Status?.WriteTo(fields);
+        if (Identity is not null) WriteIdentity(fields);
         return WriteBody(fields);
     }
 
-    /// <summary>Writes all but the names and the status, which the state has elsewhere.</summary>
+    public Packer WriteIdentity(Packer fields)
+    {
+        if (Identity is not { } identity) return fields.Bytes([]);
+
+        Span<byte> bytes = stackalloc byte[IdentityBytes];
+        BinaryPrimitives.WriteUInt128BigEndian(bytes, identity);
+        return fields.Bytes(bytes);
+    }
+
+    /// <summary>Writes all but the names, identity and status, which the state has elsewhere.</summary>
     public Packer WriteBody(Packer fields) => fields
         .Number(Token).Number(Due).Number(Interval).Number(Attempts).Number(Claimed).Number(Next)
         .Bytes(Message);

@@ -26,7 +26,7 @@ namespace RaftAkka.Persistence.State;
 /// Ps length name length id sequence  an event that it has skipped         (SkipDetails)
 /// Pt length name key  one of its totals                                   (Amounts)
 /// Q queue             its counts, last serial, first place and lanes      (ReminderQueue)
-/// R name              a reminder's serial, writer, body, trace and status (StoredReminder)
+/// R name              a reminder's serial, writer, body, trace, identity and status (StoredReminder)
 /// S number sequence   a snapshot                                          (SnapshotHeader)
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id

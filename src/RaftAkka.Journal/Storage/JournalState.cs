@@ -55,8 +55,9 @@ internal sealed class JournalState
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _messages = new MessageCommands(state, _reminderTable);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
-        _decisions =
-            new DecisionCommands(Counters, ids, commandIds, outcomes, _events, _losses, _reminders, state);
+        _decisions = new DecisionCommands(
+            Counters, ids, commandIds, outcomes, _events, _losses, _reminders, state,
+            new MessageIdentities(state, Counters));
         _keyCopies = new KeyCopies(state, Counters, ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);

@@ -141,7 +141,7 @@ internal static class CommandCheck
         foreach (var edit in edits)
             if ((edit.Action == ReminderAction.Import) != (command is ImportReminders)
                 || (edit.KeepsExisting && level < 2)
-                || (edit.Reminder.Status is not null && level < RequestFrame.LevelOfCatalog))
+                || (edit.Reminder.NeedsLevelOfCatalog && level < RequestFrame.LevelOfCatalog))
                 throw new InvalidDataException($"the action {edit.Action} does not fit the request");
         return edits.Count;
     }

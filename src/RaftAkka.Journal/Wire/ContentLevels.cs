@@ -7,7 +7,7 @@ namespace RaftAkka.Persistence.Wire;
 internal static class ContentLevels
 {
     public static byte OfEdits(ReadOnlySpan<byte> edits) =>
-        ReminderEdit.ReadAll(edits) is var all && all.Exists(edit => edit.Reminder.Status is not null)
+        ReminderEdit.ReadAll(edits) is var all && all.Exists(edit => edit.Reminder.NeedsLevelOfCatalog)
             ? RequestFrame.LevelOfCatalog
             : LevelIf(all.Exists(edit => edit.KeepsExisting));
 

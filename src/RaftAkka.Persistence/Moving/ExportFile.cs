@@ -67,6 +67,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
                     + (record.HasHeaders() ? "headers"
                         : record is RawErase ? "erases"
                         : record is RawCatalogEntry ? "catalog"
+                        : record is RawReminder { IdempotencyKey: not null } ? "keys of messages"
                         : record is RawPauses or RawReminder ? "status of messages"
                         : record is RawAggregate ? "aggregates" : "command ids"));
 
@@ -133,6 +134,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     {
         RawErase => VersionWithCatalog,
         RawCatalogEntry or RawPauses or RawReminder { Status: not null } => VersionWithCatalog,
+        RawReminder { IdempotencyKey: not null } => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,
         RawEvent { CommandId: not null } => VersionWithIds,

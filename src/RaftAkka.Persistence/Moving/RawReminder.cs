@@ -20,6 +20,10 @@ internal sealed record RawReminder(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RawStatus? Status { get; init; }
 
+    /// <summary>The <see cref="StoredReminder.Identity"/> in hexadecimal digits; null without one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? IdempotencyKey { get; init; }
+
     public static RawReminder Of(StoredReminder stored)
     {
         // A copy has no lanes, so a paced message queues again.
@@ -35,6 +39,7 @@ internal sealed record RawReminder(
             Status = stored.Status is { IsTroubled: true } status
                 ? new(status.Failures, status.Error, Utc(status.ErrorTime), status.IsParked)
                 : null,
+            IdempotencyKey = stored.Identity?.ToString("x32", null),
         };
     }
 
@@ -46,6 +51,8 @@ internal sealed record RawReminder(
         var stored = new StoredReminder(Recipient, Key)
         {
             Token = long.TryParse(Token, NumberStyles.HexNumber, null, out var token) ? token : 0,
+            Identity =
+                UInt128.TryParse(IdempotencyKey, NumberStyles.HexNumber, null, out var key) ? key : null,
             Due = Due.Ticks,
             Interval = Interval?.Ticks ?? 0,
             Attempts = Attempts,
@@ -62,7 +69,8 @@ internal sealed record RawReminder(
         var edit = ReminderEdit.Encode([new ReminderEdit(ReminderAction.Import, stored)]);
         ReminderEdit.ReadAll(edit);
         return Of(stored).ToJson().AsSpan().SequenceEqual(ToJson()) ? edit : throw new InvalidDataException(
-            "Its token needs 16 hexadecimal digits, its times UTC, and its interval a length. Correct it.");
+            "Its token needs 16 hexadecimal digits, its idempotency key 32, its times UTC, and its interval "
+            + "a length. Correct it.");
     }
 
     // A copy tells records apart by this text, so the quotes in names are escaped.

@@ -9,32 +9,29 @@ public interface IPayments
 
 public sealed record Subscribe : ICommand;
 public sealed record Unsubscribe : ICommand;
-public sealed record Charge(int Period);
+public sealed record Charge;
 public sealed record RenewalDue;
 
 public sealed record Subscribed;
-public sealed record Renewed;
 public sealed record Charged(DateTimeOffset At);
 public sealed record Ended;
 
-public sealed record Plan(bool IsActive, int Period, DateTimeOffset? LastCharge);
+public sealed record Plan(bool IsActive, DateTimeOffset? LastCharge);
 
 public sealed class Subscription : Aggregate<Plan>
 {
-    public Subscription(IPayments payments) : base(new Plan(IsActive: false, Period: 0, LastCharge: null))
+    public Subscription(IPayments payments) : base(new Plan(IsActive: false, LastCharge: null))
     {
         Handle<Subscribe>((plan, _, context) => plan.IsActive
             ? NoChanges
-            : Store(new Subscribed()).Send<Subscription>(context.Id, new Charge(plan.Period + 1)));
+            : Store(new Subscribed()).Send<Subscription>(context.Id, new Charge()));
         Handle<Unsubscribe>((_, _) => Store(new Ended()).CancelReminder("renewal"));
 
         // A reminder can be canceled after its handler has run, so it leaves the payment to a message.
-        HandleMessage<RenewalDue>((plan, _, context) =>
-            Store(new Renewed()).Send<Subscription>(context.Id, new Charge(plan.Period + 1)));
-        HandleMessageAsync<Charge>(async (plan, charge, context) =>
+        HandleMessage<RenewalDue>((_, _, context) => Send<Subscription>(context.Id, new Charge()));
+        HandleMessageAsync<Charge>(async (plan, _, context) =>
         {
-            var key = $"{context.Id}/{charge.Period}";
-            if (!await payments.TryChargeAsync(context.Id, key, context.CancellationToken))
+            if (!await payments.TryChargeAsync(context.Id, context.IdempotencyKey, context.CancellationToken))
                 return Store(new Ended());
 
             var charged = Store(new Charged(context.Now));
@@ -46,7 +43,7 @@ public sealed class Subscription : Aggregate<Plan>
 
     protected override Plan Apply(Plan state, object stored) => stored switch
     {
-        Subscribed or Renewed => state with { IsActive = true, Period = state.Period + 1 },
+        Subscribed => state with { IsActive = true },
         Charged charged => state with { LastCharge = charged.At },
         Ended => state with { IsActive = false },
         _ => throw new NotSupportedException($"A subscription cannot apply a {stored.GetType().Name}."),

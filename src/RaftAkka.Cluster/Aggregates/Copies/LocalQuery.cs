@@ -3,7 +3,6 @@ using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
-using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Copies;
 
@@ -41,6 +40,6 @@ internal sealed class LocalQuery(TypedBytes body, ActivityContext trace, EngineS
         throw new NotSupportedException("A query makes no decision.");
 
     // As at the home, each call of a query has a key of its own.
-    protected override void WriteIdentity(Packer fields) =>
-        fields.Number(_identity ??= services.Scheduler.Random.NextInt64());
+    public override string KeyFor(string persistenceId, long erases) =>
+        HashOf(persistenceId, fields => fields.Number(_identity ??= services.Scheduler.Random.NextInt64()));
 }

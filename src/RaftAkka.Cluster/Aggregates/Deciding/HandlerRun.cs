@@ -79,7 +79,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     /// </summary>
     public void OnSenderErased() => _hasErasedSender = true;
 
-    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id));
+    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), erases: 0);
 
     public EventHeaders ReadHeaders() => HeaderCodec.Decode(work.Headers);
 

@@ -38,14 +38,16 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
     public abstract DecisionCause CauseWith(Outcome outcome);
 
     /// <summary>The key to pass on. Other services store it, so its bytes are a format.</summary>
-    public string KeyFor(string persistenceId)
+    /// <param name="persistenceId">That of its aggregate.</param>
+    /// <param name="erases">How often that id was erased.</param>
+    public abstract string KeyFor(string persistenceId, long erases);
+
+    protected string HashOf(string persistenceId, Action<Packer> writeRest)
     {
         using var fields = new Packer();
-        WriteIdentity(fields.Text(persistenceId).Number((long)kind));
+        writeRest(fields.Text(persistenceId).Number((long)kind));
         return Convert.ToHexStringLower(SHA256.HashData(fields.Written), 0, 16);
     }
-
-    protected abstract void WriteIdentity(Packer fields);
 }
 
 /// <summary>A request, with the attempts of all callers that have joined it.</summary>
@@ -80,8 +82,12 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
         outcome.Encode(Values.Fingerprint.SecondHash(Fingerprint)));
 
     // A call can begin again with a later expiry after its handler has run, so only the key's kind counts.
-    protected override void WriteIdentity(Packer fields) =>
+    // Until its first counted erase, an id has the keys of release 0.8.0, so a retry may span an upgrade.
+    public override string KeyFor(string persistenceId, long erases) => HashOf(persistenceId, fields =>
+    {
         fields.Text(Key.Text).Number(Key.Expiry is null ? 0 : 1);
+        if (erases > 0) fields.Number(erases);
+    });
 }
 
 /// <summary>One call that waits for a request's outcome.</summary>
@@ -188,5 +194,8 @@ internal sealed class PendingMessage : Work
     public override DecisionCause CauseWith(Outcome outcome) =>
         new HandledMessage(new(Stored.Recipient, Stored.Key) { Token = Stored.Token, Due = Stored.Due });
 
-    protected override void WriteIdentity(Packer fields) => fields.Number(Stored.Token).Number(Stored.Due);
+    // A message can outlast an erase of its recipient, and must then keep its key.
+    public override string KeyFor(string persistenceId, long erases) =>
+        Stored.Identity?.ToString("x32", null)
+        ?? HashOf(persistenceId, fields => fields.Number(Stored.Token).Number(Stored.Due));
 }

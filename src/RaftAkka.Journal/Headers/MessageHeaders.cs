@@ -12,7 +12,7 @@ internal static class MessageHeaders
     // those of the message, fails with that manifest in its log, and leaves the message pending.
     private static readonly byte[] Mark = [0xEB, 0x24, 13, .. "0.8.0 headers"u8];
 
-    /// <param name="headers">What <see cref="HeaderCodec"/> has written.</param>
+    /// <param name="headers">What <c>HeaderCodec</c> has written.</param>
     /// <param name="message">The message without headers.</param>
     public static byte[] Join(ReadOnlySpan<byte> headers, byte[] message)
     {
