@@ -9,7 +9,7 @@ public enum AggregateFailure
     /// <summary>The handler has returned <c>Refuse</c>. A retry with the same key gets the same.</summary>
     Refused = 1,
 
-    /// <summary>Another command has used the idempotency key. This one has stored nothing.</summary>
+    /// <summary>Another command, user or tenant has used the key. This call has stored nothing.</summary>
     KeyReused = 2,
 
     /// <summary>A command with this key has succeeded, but its answer has expired or is unreadable.</summary>

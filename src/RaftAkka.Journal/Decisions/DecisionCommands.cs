@@ -117,7 +117,7 @@ internal sealed class DecisionCommands(
         var hasChanges = !decision.Events.IsEmpty || !decision.Edits.IsEmpty;
         var record = new KeyRecord(
             command.Key.Expiry ?? expiry, IsPermanent: isOfCaller && hasChanges,
-            command.Fingerprint.ToArray());
+            isOfCaller && counters.HasCatalog ? command.WholeFingerprint() : command.Fingerprint.ToArray());
         outcomes.Add(owner, name, record, command.Outcome.Span);
 
         // Tools show the key with its event, and an entity that gets the id back knows it.

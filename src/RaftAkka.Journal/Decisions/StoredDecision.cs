@@ -6,12 +6,36 @@ namespace RaftAkka.Persistence.Decisions;
 /// <summary>What a decision is about.</summary>
 internal abstract record DecisionCause;
 
-/// <summary>A command, whose key must be unused. Only clients read its fingerprint and outcome.</summary>
+/// <summary>A command, whose key must be unused. Only clients compare fingerprints.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Fingerprint">Tells it from other commands with that key.</param>
 /// <param name="Outcome">Its answer or refusal.</param>
 internal sealed record DecidedCommand(
-    CommandKey Key, ReadOnlyMemory<byte> Fingerprint, ReadOnlyMemory<byte> Outcome) : DecisionCause;
+    CommandKey Key, ReadOnlyMemory<byte> Fingerprint, ReadOnlyMemory<byte> Outcome) : DecisionCause
+{
+    /// <summary>
+    /// Its fingerprint, with the further hashes that clients put behind an outcome's kind and two fields.
+    /// Release 0.8.0 would take those for another command's, so only feature level 7 may store this.
+    /// </summary>
+    public byte[] WholeFingerprint()
+    {
+        try
+        {
+            var fields = new Unpacker(Outcome.Span);
+            fields.Number();
+            fields.Bytes();
+            fields.Bytes();
+            if (Fingerprint.Length + fields.Rest.Length <= JournalLimits.FingerprintBytesMax)
+                return [.. Fingerprint.Span, .. fields.Rest];
+        }
+        catch (InvalidDataException)
+        {
+            // Servers have always accepted any bytes as an outcome.
+        }
+
+        return Fingerprint.ToArray();
+    }
+}
 
 /// <summary>A message or a reminder, which must be pending. The decision acknowledges it.</summary>
 /// <param name="Reminder">Its names, token and due time.</param>

@@ -18,6 +18,11 @@ internal static class KeyLookup
         "Another command has used its idempotency key. Give each command a key of its own. If a member "
         + "differs between retries on purpose, mark it with [MayDifferOnRetry].");
 
+    private static readonly Failed OfOtherCaller = new(
+        AggregateFailure.KeyReused,
+        "Another user or tenant has used its idempotency key. Give each command a key of its own, and retry "
+        + "it with the same headers 'user' and 'tenant', or without them.");
+
     private static readonly Postponed Later = new("The answers of earlier retries fill its round.");
 
     /// <returns>The id's status at the last read, and the outcomes.</returns>
@@ -48,11 +53,14 @@ internal static class KeyLookup
     private static Outcome? OutcomeOf(WaitingRequest command, UsedKey? used, long expired)
     {
         if (used is null) return command.Key.Expiry <= expired ? new KeyExpired(expired) : null;
-        if (used.Fingerprint is not { } firstHash) return OfEntity;
+        if (used.Fingerprint is not { } stored) return OfEntity;
 
-        byte[] secondHash = [];
-        var outcome = used.Outcome is { } bytes ? Outcome.Decode(bytes, out secondHash) : new AnswerExpired();
-        var isRetry = Fingerprint.Match([.. firstHash, .. secondHash], command.Fingerprint);
+        var firstHash = Fingerprint.FirstHash(stored).Span;
+        var tail = OutcomeTail.Decode(stored.AsSpan(firstHash.Length));
+        var outcome = used.Outcome is { } bytes ? Outcome.Decode(bytes, out tail) : new AnswerExpired();
+        if (!tail.Caller.Matches(command.CallerHashes)) return OfOtherCaller;
+
+        var isRetry = Fingerprint.Match([.. firstHash, .. tail.SecondHash], command.Fingerprint);
         return isRetry ? outcome : OfOtherCommand;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class RequestQueue(string id, EngineServices services)
     /// <summary>Adds an attempt, lets it join an equal request, or refuses it as overload.</summary>
     public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
     {
-        var equal = FindEqual(request);
+        var equal = FindEqual(request, body);
         if (equal?.Callers.FindIndex(caller => caller.CallId == request.CallId) is >= 0 and var at)
         {
             equal.Callers[at] = equal.Callers[at] with { Attempts = equal.Callers[at].Attempts + 1 };
@@ -99,11 +99,13 @@ internal sealed class RequestQueue(string id, EngineServices services)
         _all.RemoveRange(kept, _all.Count - kept);
     }
 
-    private WaitingRequest? FindEqual(AggregateRequest request)
+    private WaitingRequest? FindEqual(AggregateRequest request, TypedBytes body)
     {
         var key = HashedKey.Of(request.Key);
         foreach (var one in _all)
-            if (one.HashedKey == key && Fingerprint.Match(one.Fingerprint, request.Fingerprint)) return one;
+            if (one.HashedKey == key && Fingerprint.Match(one.Fingerprint, request.Fingerprint)
+                && one.CallerHashes.Matches(CallerHashes.Of(request.Key, body)))
+                return one;
         return null;
     }
 

@@ -67,6 +67,9 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
     public byte[] Fingerprint => first.Fingerprint;
 
+    /// <summary>Those of its first attempt, whose headers the handler gets.</summary>
+    public CallerHashes CallerHashes { get; } = CallerHashes.Of(first.Key, body);
+
     /// <summary>The latest deadline of its callers.</summary>
     public TimeSpan Deadline { get; set; } = first.Deadline;
 
@@ -79,7 +82,7 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
     public override DecisionCause CauseWith(Outcome outcome) => new DecidedCommand(
         Key, Values.Fingerprint.FirstHash(Fingerprint),
-        outcome.Encode(Values.Fingerprint.SecondHash(Fingerprint)));
+        outcome.Encode(new OutcomeTail([.. Values.Fingerprint.SecondHash(Fingerprint)], CallerHashes)));
 
     // A call can begin again with a later expiry after its handler has run, so only the key's kind counts.
     // Until its first counted erase, an id has the keys of release 0.8.0, so a retry may span an upgrade.

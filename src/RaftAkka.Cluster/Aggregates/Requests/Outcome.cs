@@ -28,8 +28,8 @@ internal abstract record Outcome
     public static Outcome Decode(ReadOnlySpan<byte> bytes) => Decode(bytes, out _);
 
     /// <param name="bytes">The outcome's bytes.</param>
-    /// <param name="secondHash">That of the command's <see cref="Fingerprint"/>; empty without one.</param>
-    public static Outcome Decode(ReadOnlySpan<byte> bytes, out byte[] secondHash)
+    /// <param name="tail">What a stored one has behind them.</param>
+    public static Outcome Decode(ReadOnlySpan<byte> bytes, out OutcomeTail tail)
     {
         var fields = new Unpacker(bytes);
         Outcome outcome = (Kind)fields.Number() switch
@@ -46,11 +46,11 @@ internal abstract record Outcome
             Kind.KeyExpired => new KeyExpired(fields.Number()),
             _ => new InDoubt("Its outcome has a later format: upgrade RaftAkka.Cluster."),
         };
-        secondHash = outcome is Answered or Refused && fields.HasMore ? fields.Bytes().ToArray() : [];
+        tail = OutcomeTail.Decode(outcome is Answered or Refused ? fields.Rest : []);
         return outcome;
     }
 
-    public byte[] Encode(ReadOnlySpan<byte> secondHash = default)
+    public byte[] Encode(OutcomeTail? tail = null)
     {
         using var fields = new Packer();
         var written = this switch
@@ -65,7 +65,7 @@ internal abstract record Outcome
             InDoubt(var reason) => Begin(Kind.InDoubt).Text(reason),
             _ => Begin(Kind.KeyExpired).Number(((KeyExpired)this).Through),
         };
-        return (secondHash.IsEmpty ? written : written.Bytes(secondHash)).ToArray();
+        return (tail?.WriteTo(written) ?? written).ToArray();
 
         Packer Begin(Kind kind) => fields.Number((long)kind);
     }

@@ -18,7 +18,7 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 /// <remarks>
 /// The first hash sees neither the name of a static instance nor the order of an ordered dictionary. A
 /// command with such a part has a second hash that does. Release 0.8.0 compares whole fingerprints, so the
-/// second hash travels behind the request and is stored behind the outcome, where that release ignores it.
+/// second hash travels behind the request, and is stored in the <see cref="OutcomeTail"/>.
 /// </remarks>
 internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond)
 {

@@ -63,7 +63,7 @@ public sealed class HeaderTests : CartTest
         As("first");
         Link.LosesNextReply = true;
         var first = Send(new Add("tea"), "key");
-        As("joined");
+        Headers = () => new() { ["user"] = "first", ["request"] = "joined" };
         var joined = Send(new Add("tea"), "key");
         Pass(seconds: 1);
         As(null);
