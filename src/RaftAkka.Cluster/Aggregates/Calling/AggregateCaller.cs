@@ -97,6 +97,13 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
 
         var (body, fingerprint) = Encode(kind, id, input, key, failures);
+        if (kind == InputKind.Command && HandlerRun.FindCurrent(services.Instance) is { } run
+            && run.Recipient == Type.RecipientOf(id).ToString())
+            throw failures.Of(
+                AggregateFailure.Invalid,
+                "It comes from a handler of that aggregate, so each would wait for the other. Let the "
+                + "handler return a message with Send instead.");
+
         if (kind == InputKind.Query && TryAskHere(id, body, trace) is { } query)
         {
             // After a timeout or a cancellation, the attempt below ends at once, and reports the failure.

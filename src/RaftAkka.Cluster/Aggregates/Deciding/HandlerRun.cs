@@ -107,9 +107,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     {
         var reason = FormattableString.Invariant(
             $"{Subject} has not ended within {services.Type.Options.HandlerTimeout.TotalSeconds} s, ")
-            + "so its result is ignored, but the calls that it has made may still take effect. If it awaits "
-            + "a command to its own aggregate, also through another one, both wait for each other: send a "
-            + "message instead. Otherwise pass its CancellationToken to its calls, or raise HandlerTimeout.";
+            + "so its result is ignored, but the calls that it has made may still take effect. If two "
+            + "handlers await commands to each other's aggregates, send a message instead. Otherwise pass "
+            + "its CancellationToken to its calls, or raise HandlerTimeout.";
         services.Scheduler.Post(() =>
         {
             _span?.Abandon(reason);   // Listeners must not run under the shard's lock.

@@ -96,6 +96,25 @@ public sealed class CallFailureTests : CartTest
     }
 
     [Fact]
+    public void A_handlers_command_to_its_own_aggregate_fails_at_once_and_its_other_calls_work()
+    {
+        Start<PayingCart>();
+        Caller = NewCaller(Services, mayHost: () => false);
+        List<Task<int>> calls = [];
+        Provider.Block = () =>
+        {
+            Provider.Block = () => { };
+            calls = [Send(new Add("jam")), Send(new Add("oil"), id: "bob"), Ask(new Weigh(""))];
+        };
+
+        End(Send(new Weigh("tea")));
+
+        Fails(calls[0], Invalid, "comes from a handler of that aggregate");
+        End(Task.WhenAll(calls[1..]));
+        Assert.Equal(["tea"], ItemsOf());
+    }
+
+    [Fact]
     public void A_handler_that_hangs_is_told_of_a_deadlock_and_of_its_own_calls()
     {
         Start<PayingCart>();
@@ -103,7 +122,7 @@ public sealed class CallFailureTests : CartTest
 
         Pass(seconds: 11);
 
-        Fails(hanging, Faulted, "awaits a command to its own aggregate");
+        Fails(hanging, Faulted, "await commands to each other's aggregates");
         Fails(hanging, Faulted, "the calls that it has made may still take effect");
     }
 
