@@ -95,7 +95,8 @@ public sealed class ReminderChange
         new(ReminderAction.Cancel, recipient, key);
 
     /// <summary>
-    /// Does what <see cref="Reminder.Acknowledge"/> does, together with other changes or events.
+    /// Does what <see cref="Reminder.Acknowledge"/> does, together with other changes or events. A write of
+    /// events is rejected if the reminder is already acknowledged, canceled or replaced.
     /// </summary>
     public static ReminderChange Acknowledge(Reminder reminder)
     {

@@ -6,7 +6,8 @@ namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
 /// A reminder's recipient is unknown or has too many reminders, or its region's extractor cannot route them.
-/// The journal has stored nothing of the call, and none of the events that came with it.
+/// Or a write acknowledges a reminder that is no longer pending. The journal has stored nothing of the call,
+/// and none of the events that came with it.
 /// </summary>
 public sealed class ReminderRefusedException(string message) : Exception(message)
 {
@@ -19,6 +20,9 @@ public sealed class ReminderRefusedException(string message) : Exception(message
             $"Unknown recipient: no node with reminders has had {Describe(unknown.Queue)} yet. Nothing was "
             + "stored. Check the name, and first start its shard region, or give the actor that name with "
             + "Register."),
+        MessageNotPending => new ReminderRefusedException(
+            "The write acknowledges a reminder that is already acknowledged, canceled or replaced. Nothing "
+            + "was stored. If the event must be stored anyway, persist it without the acknowledgement."),
         ImportUnfinished => new InvalidOperationException(
             "An import into the journal is unfinished, so no reminder was changed. Run it to its end."),
         _ => new InvalidOperationException($"The journal has changed no reminder: {refusal}."),

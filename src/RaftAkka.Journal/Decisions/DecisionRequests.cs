@@ -59,9 +59,6 @@ internal sealed record AdoptHeaders : JournalCommand;
 /// </summary>
 internal sealed record ReadUseOfHeaders : JournalQuery<bool>;
 
-/// <summary>A decision is about a message that is acknowledged, canceled or replaced.</summary>
-internal sealed record MessageNotPending : JournalRefusal;
-
 /// <summary>Reads what a <see cref="StoreDecisions"/> requires, and looks up keys.</summary>
 internal sealed record ReadOutcomes(ReadOnlyMemory<byte> Id, IReadOnlyList<CommandKey> Keys)
     : JournalQuery<DecisionStatus>

@@ -27,7 +27,9 @@ internal sealed class EventCommands(
 {
     private readonly byte[] _key = new byte[Keys.Bytes];
 
-    public JournalReply Write(WriteEvents write)
+    /// <param name="write">The write.</param>
+    /// <param name="refusal">The reply instead of storing it, if its writer is up to date.</param>
+    public JournalReply Write(WriteEvents write, JournalRefusal? refusal = null)
     {
         var id = ids.FindOrAdd(write.Id.Span);
         if (BelongsToAggregate(id)) return new IdOfAggregate(write.Id, id.Highest);
@@ -44,6 +46,7 @@ internal sealed class EventCommands(
 
         // After the conflicts, so that this refusal also tells the writer that it is up to date.
         if (IsRepeated(write)) return new CommandAlreadyStored();
+        if (refusal is not null) return refusal;
 
         for (var events = new Unpacker(write.Events.Span); events.HasMore;)
             Store(write.Id.Span, id, EventFields.Read(ref events), counters.LastOffset + 1);

@@ -34,7 +34,10 @@ internal sealed class ReminderCommands(
         // The first write of a repeated command may itself have filled the queue.
         if (Refusal(edits) is { } refusal && !events.IsRepeated(write)) return refusal;
 
-        var written = events.Write(write);
+        // Entries from before feature level 7 have stored their events in any case, and must replay so.
+        var isLate = counters.HasCatalog
+            && edits.Exists(edit => edit.Action == ReminderAction.Acknowledge && !IsPending(edit.Reminder));
+        var written = events.Write(write, isLate ? new MessageNotPending() : null);
         if (written is not Done) return written;
 
         ApplyFor(write.Id.Span, edits, now);

@@ -244,6 +244,25 @@ public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
         Assert.Empty(await KeysAsync());
     }
 
+    [Theory, InlineData("acknowledged"), InlineData("canceled"), InlineData("replaced")]
+    public async Task A_write_that_acknowledges_is_rejected_unless_its_reminder_is_pending(string fate)
+    {
+        await _reminders.ScheduleAsync(_to, "k", "expire", Minute);
+        var (reminder, planner) = (await NextAsync(Minute), Open());
+        var change = fate switch
+        {
+            "acknowledged" => Acknowledge(reminder),
+            "canceled" => Cancel(_to, "k"),
+            _ => Schedule(_to, "k", "later", TimeSpan.FromDays(999)),
+        };
+
+        planner.Tell(new Step[] { new("a", change), new("b", Acknowledge(reminder)), new("c") });
+
+        Expect("stored a", "rejected b: ReminderRefusedException", "stored c");
+        Open();
+        Expect("recovered a", "recovered c");
+    }
+
     [Fact]
     public void An_actor_of_another_journal_is_told_that_it_cannot_have_reminders()
     {

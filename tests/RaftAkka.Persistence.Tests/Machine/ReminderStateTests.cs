@@ -1,5 +1,6 @@
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -40,6 +41,19 @@ public sealed class ReminderStateTests : IDisposable
                 "W 570000000000000001742F65FF6B 0 ",
             ],
             _journal.Dump().Where(pair => "#DQRW".Contains(pair[0], StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_late_acknowledgement_refuses_its_write_from_level_7_on_and_a_conflict_comes_first()
+    {
+        var late = new ReminderEdit(ReminderAction.Acknowledge, new("a", "k") { Token = 7 });
+        Assert.IsType<Done>(_journal.Apply(With(WriteOf("i", 0, (1, 0, [])), late)));
+
+        _journal.Apply(new AdoptCatalog());
+
+        Assert.IsType<WriterConflict>(_journal.Apply(With(WriteOf("i", 0, (1, 0, [])), late)));
+        Assert.IsType<MessageNotPending>(_journal.Apply(With(WriteOf("i", 1, (2, 0, [])), late)));
+        Assert.IsType<Done>(_journal.Apply(WriteOf("i", 1, (2, 0, []))));
     }
 
     [Fact]
