@@ -1,7 +1,5 @@
 using Akka.Actor;
-using Akka.Event;
 using RaftAkka.Persistence.Moving;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence;
 
@@ -14,8 +12,8 @@ namespace RaftAkka.Persistence;
 public sealed class JournalExport(ActorSystem system, string sourcePluginId = RaftPersistence.JournalPluginId)
 {
     /// <summary>
-    /// Leaves out what the SQL tables cannot hold: adapters' manifests, writer ids, headers, and a restore's
-    /// gap.
+    /// Leaves out what the SQL tables cannot hold: adapters' manifests, writer ids, headers, idempotency
+    /// keys, and a restore's gap.
     /// </summary>
     public bool DropMetadata { get; init; }
 
@@ -52,14 +50,7 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
                 DropsReminders = DropReminders,
                 DropsProjections = DropProjections,
             };
-            var result = CopyTo(target, cancellationToken);
-            if (target.HasDroppedCommandIds)
-                Logging.GetLogger(system, typeof(JournalExport)).Warning(
-                    LogId.ExportWithoutKeys,
-                    "The export to SQL has left out the ids of commands, for which the tables have no "
-                    + "column. It has all events, but cannot tell a repeated command from a new one. To keep "
-                    + "the ids, also export to a file.");
-            return result;
+            return CopyTo(target, cancellationToken);
         });
 
     private JournalImportResult CopyTo(IRawTarget target, CancellationToken token) =>

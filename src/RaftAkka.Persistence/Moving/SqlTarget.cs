@@ -14,9 +14,6 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
 
     public bool DropsProjections { get; init; }
 
-    /// <summary>Whether an event had a command's id, for which the tables have no column.</summary>
-    public bool HasDroppedCommandIds { get; private set; }
-
     // Not the counter: emptied tables may have given out the offsets that now come back.
     public IEnumerable<RawRecord> Read() => _tables.Events(() => 0).Concat(SqlRecords.Snapshots(snapshots));
 
@@ -46,10 +43,11 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
             return DropsProjections ? null : throw new InvalidDataException(
                 "SQL has no table for the journal's views, and the deleted events that it keeps for them. "
                 + "Set DropProjections; 'raftakka-journal views list' shows them.");
-        if (record is RawAggregate)
-            return dropsMetadata ? null : throw new InvalidDataException(
-                "SQL has no table for the idempotency keys and answers of aggregates, so a retried command "
-                + "would run again. Let the callers finish their retries, and set DropMetadata.");
+        if (record is RawAggregate or RawEvent { CommandId: not null } && !dropsMetadata)
+            throw new InvalidDataException(
+                "SQL has no table for idempotency keys and their answers, so a retried command would run "
+                + "again. Let the callers finish their retries, and set DropMetadata.");
+        if (record is RawAggregate) return null;
         if (record is not RawEvent stored) return record;
 
         if (stored.Headers is not null && !dropsMetadata)
@@ -61,7 +59,6 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
             throw new InvalidDataException(
                 $"A tag of {stored} is empty or has the tag-separator. Use tag-write-mode = TagTable.");
 
-        HasDroppedCommandIds |= stored.CommandId is not null;
         var admitted = stored with
         {
             CommandId = null,

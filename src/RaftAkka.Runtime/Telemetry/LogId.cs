@@ -165,7 +165,6 @@ internal enum LogId
 
     JournalNotStarted = 1100, // The journal's plugin did not start.
     QuerySkipsEvent = 1102, // A query skips an unreadable event.
-    ExportWithoutKeys = 1103, // An export to SQL has left out the idempotency keys.
 
     RemindersWait = 1300, // An instance cannot claim due reminders, and retries.
     RemindersNotSent = 1301, // Due reminders could not be sent to their recipient.

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Akka.Persistence.Query;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Events;
@@ -37,20 +35,16 @@ public sealed class CommandIdCopyTests : Moving
     }
 
     [Fact]
-    public async Task A_copy_to_SQL_drops_the_ids_with_a_warning()
+    public async Task A_copy_to_SQL_drops_the_ids_only_when_it_is_told_to()
     {
         await using (var source = Raft())
             await EntityWrites.StoreAsync(source.System, "a", known: 0, "c", "once");
         await using var copier = Sql();
-        using var inbox = Inbox.Create(copier.System);
-        copier.System.EventStream.SetLogLevel(LogLevel.WarningLevel);
-        copier.System.EventStream.Subscribe(inbox.Receiver, typeof(Warning));
 
-        await new JournalExport(copier.System).ToSqlAsync(SqlJournal, SqlSnapshots);
+        await AssertRefusedAsync(
+            "idempotency keys", new JournalExport(copier.System).ToSqlAsync(SqlJournal, SqlSnapshots));
 
+        await new JournalExport(copier.System) { DropMetadata = true }.ToSqlAsync(SqlJournal, SqlSnapshots);
         Assert.Equal(["once"], await copier.RecoverAsync("a"));
-        Assert.IsType<Warning>(inbox.ReceiveWhere(
-            line => $"{line}".Contains("left out the ids of commands", StringComparison.Ordinal),
-            Patience.Limit));
     }
 }
