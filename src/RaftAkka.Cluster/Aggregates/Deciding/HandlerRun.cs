@@ -17,6 +17,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     private readonly TimeSpan _start = services.Scheduler.Now;
     private readonly CancellationTokenSource _limit = new();
+    private long _erases;
     private volatile Spans? _span;
     private volatile bool _hasEnded;
     private volatile bool _hasErasedSender;
@@ -46,6 +47,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     public async ValueTask<Proposal> RunAsync(CommittedState state)
     {
         RecordWait();
+        _erases = state.Erases;
         using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
         if (work.Kind != InputKind.Query) Current.Value = this;
@@ -79,7 +81,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     /// </summary>
     public void OnSenderErased() => _hasErasedSender = true;
 
-    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), erases: 0);
+    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), _erases);
 
     public EventHeaders ReadHeaders() => HeaderCodec.Decode(work.Headers);
 

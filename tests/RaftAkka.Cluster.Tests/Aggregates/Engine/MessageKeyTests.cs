@@ -1,6 +1,7 @@
 using System.Text;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
@@ -90,11 +91,7 @@ public sealed class MessageKeyTests : CartTest
         var first = KeysOf(ToBob, "sent");
         Assert.Empty(KeysOf(new Relay([]), "idle"));
 
-        for (var hour = 1; hour <= 25; hour++)
-        {
-            Link.LeaderAhead = new TimeSpan(hour * Hour);
-            Execute(new Relay([]), id: "other");
-        }
+        PassADay();
 
         Assert.Empty(KeysOf(ToBob, "sent"));
         Assert.NotEqual(first[0], Assert.Single(KeysOf(ToBob, "idle")));
@@ -121,6 +118,47 @@ public sealed class MessageKeyTests : CartTest
         Assert.Contains($"\"idempotencyKey\":\"{key[0]}\"", File.ReadAllText(path), StringComparison.Ordinal);
         Directory.Delete(Path.GetDirectoryName(path)!, recursive: true);
         Assert.Equal(key, DeliverAll());
+    }
+
+    [Fact]
+    public void Each_life_of_a_sender_has_its_own_keys_and_a_surviving_message_keeps_its_key()
+    {
+        Adopt();
+        Execute(ToBob, "k");
+        var restore = Journal.Backup();
+        var first = DeliverAll();
+        Restore(restore);
+
+        EraseAnn();
+        Assert.Equal(first, DeliverAll());
+
+        PassADay();
+        Assert.NotEqual(first[0], Assert.Single(KeysOf(ToBob, "k")));
+    }
+
+    [Fact]
+    public void A_commands_own_key_stays_that_of_release_080_until_its_id_is_erased()
+    {
+        var before = KeyOfFailedPayment();
+        Adopt();
+        var adopted = KeyOfFailedPayment();
+
+        AddEach("jam");
+        EraseAnn();
+
+        Assert.Equal(
+            ["40d1bbd8b1d7f265b03685381f691749", before, "bd1a435792cf707d2063245767c6dfb9"],
+            [before, adopted, KeyOfFailedPayment()]);
+
+        string KeyOfFailedPayment()
+        {
+            Start<PayingCart>();
+            var call = NewCaller().CallAsync<int>(InputKind.Command, "ann", new Pay("tea"), "k", default);
+            Pass(seconds: 0);
+            Do(() => Provider.Calls[^1].End.SetException(new IOException("No answer.")));
+            Fails(call, AggregateFailure.Faulted);
+            return Provider.Calls[^1].Context.IdempotencyKey;
+        }
     }
 
     [Fact]
@@ -184,6 +222,18 @@ public sealed class MessageKeyTests : CartTest
     }
 
     private void Adopt() => Journal.Apply(new AdoptCatalog());
+
+    private void EraseAnn() => End(Journal.Client.EraseAsync(Ann, default));
+
+    // The log's time only moves with writes.
+    private void PassADay()
+    {
+        for (var hour = 1; hour <= 25; hour++)
+        {
+            Link.LeaderAhead = new TimeSpan(hour * Hour);
+            Execute(new Relay([]), id: "other");
+        }
+    }
 
     private void Restore(Action backup)
     {
