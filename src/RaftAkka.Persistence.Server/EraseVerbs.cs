@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
@@ -17,35 +18,46 @@ internal static class EraseVerbs
         var argument = new Argument<string>("ID") { Description = "The persistence id." };
         var recipient = new Option<string>("--recipient")
         {
-            Description = "Also cancel all reminders that are addressed to this recipient, which is the "
-                + "actor that owns the persistence id. Pass the actor's name or, for a sharded entity, "
-                + "TYPE/ID. For an aggregate, pass REGION/ID, or else the messages that others have sent to "
-                + "it stay pending.",
+            Description = "The actor that has the persistence id: its name, or TYPE/ID for a sharded entity. "
+                + "The erase also removes its reminders. The catalog knows the recipient of an aggregate.",
             HelpName = "RECIPIENT",
+        };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Drop the pending messages to the id, and lose their effect for good. Otherwise "
+                + "the erase waits for them for up to --timeout, and fails if one remains.",
         };
         return new Verb(
             "erase",
-            "Removes a persistence id with its events, tags and snapshots. The data stays on the disks until "
-                + "you run 'purge'. Messages that the id has sent and that are still pending never arrive, "
-                + "and a warning names them. Exit status 0: erased; 1: no such id, or refused; 2: wrong "
-                + "usage; 3: the outcome is unknown or the erase is unfinished, so run the command again; 4: "
-                + "not permitted.",
-            "raftakka-journal erase --seed 127.0.0.1:4051 account-7") { argument, recipient }
+            "Removes a persistence id with its events, tags, snapshots and reminders. The messages that it "
+                + "has sent still arrive. The data stays on the disks until a purge. Exit status 0: erased, "
+                + "now or before; 1: no such id, or refused; 2: wrong usage; 3: the outcome is unknown or "
+                + "the erase is unfinished, so run the command again; 4: not permitted.",
+            "raftakka-journal erase --seed 127.0.0.1:4051 account-7") { argument, recipient, force }
             .WithJournal(console, async run =>
             {
                 var id = run.Line.GetRequiredValue(argument);
                 var name = ClientVerb.Name(id);
-                var named = run.Line.GetValue(recipient) is { } text ? RecipientOf(run, text) : null;
-                var reminders = new ErasedReminders(run.Journal, name) { Named = named };
-                var first = await EraseAsync(run, console, name, reminders);
-                Report(console, reminders);
-                if (first is null) throw ToolException.Failed($"The journal has no id '{id}'.");
+                var first = await EraseAsync(run, name, new EraseOptions
+                {
+                    Named = run.Line.GetValue(recipient) is { } text ? RecipientOf(run, text) : null,
+                    DropsMessages = run.Line.GetValue(force),
 
-                var erased = first.HasRemovedId;
+                    // No message arrives while the application is stopped.
+                    Timeout = run.IsOffline ? default : ((IOrderingClient)run.Raft).Timeout,
+                });
+                if (first is null && (await run.Journal.GapsAsync(run.Stop, name)).ErasedAt == 0)
+                    throw ToolException.Failed($"The journal has no id '{id}'.");
+
+                if (first is { Dropped: > 0 and var count })
+                    console.Error.WriteLine(
+                        $"Dropped {(count == EraseContinues.DroppedMax ? "at least " : "")}{count} pending "
+                        + $"{(count == 1 ? "message" : "messages")} to the id.");
+                var erased = first is { HasRemovedId: true };
                 console.Out.WriteLine(
                     run.IsJson ? JsonSerializer.Serialize(new { persistenceId = id, erased })
                     : erased ? $"Erased '{MessageText.Line(id)}'. Run 'purge' to clear the disks."
-                    : $"The journal has no id '{MessageText.Line(id)}'. Finished an interrupted erase.");
+                    : $"Nothing is left of the id '{MessageText.Line(id)}'.");
                 return ExitCode.Done;
             });
     }
@@ -75,17 +87,15 @@ internal static class EraseVerbs
             return ExitCode.Done;
         });
 
-    private static async Task<EraseContinues?> EraseAsync(
-        VerbRun run, ToolConsole console, byte[] id, ErasedReminders reminders)
+    private static async Task<EraseContinues?> EraseAsync(VerbRun run, byte[] id, EraseOptions options)
     {
         try
         {
-            return await run.Journal.EraseAsync(id, run.Stop, reminders);
+            return await run.Journal.EraseAsync(id, run.Stop, options);
         }
-        finally
+        catch (CommandNotAppliedException e) when (e.InnerException is EraseRefusedException)
         {
-            // An interrupted erase may have dropped them too, and a second run would not find them.
-            if (reminders.Dropped.Warning is { } warning) console.Warn([warning]);
+            throw ToolException.Failed(e.Message);
         }
     }
 
@@ -96,20 +106,5 @@ internal static class EraseVerbs
             ? throw ToolException.Usage(
                 $"invalid --recipient '{MessageText.Line(text)}': expected TYPE/ID or an actor's name")
             : new NamedRecipient(run.Journal, text);
-    }
-
-    private static void Report(ToolConsole console, ErasedReminders reminders)
-    {
-        if (reminders is { Named: { } named, CanceledOfNamed: var count })
-            console.Error.WriteLine(
-                $"Canceled {count} {(count == 1 ? "reminder" : "reminders")} of "
-                + $"'{MessageText.Line(named.Name)}'.");
-
-        foreach (var kept in reminders.Kept)
-            console.Error.WriteLine(
-                $"Kept {kept}: the tool cannot ask that entity whether it has this id. If it has, run "
-                + $"'reminders cancel {MessageText.Line(kept.Entity.ToString())}', which also drops the "
-                + "pending messages to it. Then erase the id again, because a reminder that has arrived "
-                + "meanwhile may have stored new events.");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Queries;

@@ -37,6 +37,9 @@ public sealed class JournalPolicy : IKeyPolicy
                     Covers(prefixes, [.. pause.Class.Span, (byte)'/']),
                 WriteWithReminders write =>
                     Covers(prefixes, write.Id.Span) && CoversRecipients(prefixes, write.Edits.Span),
+                EraseWithRecipients erase => Covers(prefixes, erase.Id.Span)
+                    && erase.Recipients.All(one => Covers(prefixes, Encoding.UTF8.GetBytes(one))),
+                StoreAndErase last when !Covers(prefixes, Encoding.UTF8.GetBytes(last.Recipient)) => false,
                 StoreDecisions write => Covers(prefixes, write.Id.Span)
                     && StoredDecision.ReadAll(write.Decisions).TrueForAll(one => Covers(prefixes, one)),
                 var other => Covers(prefixes, other.Scope.Span),

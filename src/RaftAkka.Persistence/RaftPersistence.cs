@@ -1,18 +1,15 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Inspecting;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Settings;
-using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence;
 
@@ -93,18 +90,16 @@ public sealed class RaftPersistence : IExtension
     }
 
     /// <summary>
-    /// Removes a persistence id with its events, tags, snapshots and highest sequence number. A sharded
-    /// entity with that id restarts without them. Stop any other actor first: its next write would fail. The
-    /// bytes stay on disk until <see cref="PurgeAsync"/>.
+    /// Removes a persistence id with its events, tags, snapshots and reminders. A running actor with that id
+    /// restarts without them. The bytes stay on disk until <see cref="PurgeAsync"/>.
     /// </summary>
     /// <remarks>
-    /// For the id <c>order-42</c>, it also cancels the reminders of the entity <c>42</c> of <c>orders</c>, if
-    /// that entity confirms the id. With another naming, use the overload that takes a recipient. For an
-    /// aggregate that this process has added, it first lets the messages from and to it arrive, and cancels
-    /// its reminders, with any naming.
+    /// The messages that the id has sent still arrive. While a message to it is pending, the erase waits, and
+    /// then fails. For a sharded entity with reminders, use the overload that takes its recipient.
     /// </remarks>
     /// <returns>Whether the id existed.</returns>
-    /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
+    /// <exception cref="OutcomeUnknownException">The erase may be unfinished. Call again.</exception>
+    /// <exception cref="RaftClientException">Any other one: the erase has removed nothing.</exception>
     public Task<bool> EraseAsync(
         string persistenceId, string journalPluginId = JournalPluginId,
         CancellationToken cancellationToken = default) =>
@@ -175,48 +170,22 @@ public sealed class RaftPersistence : IExtension
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        var reminders = new ErasedReminders(connection.Client, id)
-        {
-            Named = named,
-            Aggregates = connection.Aggregates,
-            AskEntity = connection.AskEntity,
-        };
-        EraseContinues? first;
+        var options = connection.AggregateErases.Select(optionsOf => optionsOf(persistenceId))
+            .FirstOrDefault(own => own is not null)
+            ?? new() { Timeout = ((IOrderingClient)connection.Raft).Timeout };
+        var first = await connection.Client.EraseAsync(id, token, options with { Named = named })
+            .ConfigureAwait(false);
         try
         {
-            first = await connection.Client.EraseAsync(id, token, reminders).ConfigureAwait(false);
+            await connection.Erases.RestartEverywhereAsync(persistenceId, token).ConfigureAwait(false);
+            return first is { HasRemovedId: true };
         }
-        finally
+        catch (RaftClientException e)
         {
-            // An interrupted erase may have dropped them too, and a second call would not find them.
-            LogDroppedMessages(reminders);
+            throw new OutcomeUnknownException(
+                $"The id is erased, but its actor may still run. Erase it again. {e.Message}", e);
         }
-
-        foreach (var kept in reminders.Kept) WarnOf(kept, persistenceId);
-        await connection.Erases.RestartEverywhereAsync(persistenceId, token).ConfigureAwait(false);
-        return first is { HasRemovedId: true };
     }
-
-    // An erase that has waited for messages was meant to lose none.
-    private void LogDroppedMessages(ErasedReminders reminders)
-    {
-        if (reminders.Dropped.Warning is not { } text) return;
-
-        var log = Logging.GetLogger(_system, typeof(RaftPersistence));
-        if (reminders is { HasWaited: true, Dropped.AreAllListed: true })
-            log.Error(LogId.EraseDropsMessages, "{0}", text);
-        else
-            log.Warning(LogId.EraseDropsMessages, "{0}", text);
-    }
-
-    private void WarnOf(KeptReminders kept, string persistenceId) =>
-        Logging.GetLogger(_system, typeof(RaftPersistence)).Warning(
-            LogId.RemindersKept,
-            "The erase of '{0}' has kept {1}, because that entity has not told its persistence id. If it has "
-            + "the erased id, call EraseAsync with its Recipient, or run 'raftakka-journal reminders cancel' "
-            + "for it. Both also drop the pending messages to it. After such a cancel, erase the id again, "
-            + "because a reminder that has arrived meanwhile may have stored new events.",
-            MessageText.Line(persistenceId), kept.ToString());
 }
 
 /// <summary>

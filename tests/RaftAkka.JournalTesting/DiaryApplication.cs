@@ -7,6 +7,7 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using RaftAkka.Client;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Testing;
 
 namespace RaftAkka.JournalTesting;
@@ -53,6 +54,15 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
     }
 
     public static string At(string directory) => $"data-directory = {HoconPath.Quoted(directory)}\n";
+
+    /// <summary>From now on, actors that recover outlive their erase, as if its news were late.</summary>
+    public void MissErases()
+    {
+        var empty = new DirectJournal();
+        system.RegisterOnTermination(empty.Dispose);
+        var connection = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
+        connection.Erases = new(system, () => empty.Client);
+    }
 
     public IActorRef Open(string id) => system.ActorOf(Props.Create(() => new Diary(id)));
 

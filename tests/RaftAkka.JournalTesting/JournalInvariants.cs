@@ -221,6 +221,9 @@ internal sealed class JournalInvariants
                 "a reminder is in the index of its writer");
         }
 
+        Require(
+            All("xm"u8).TrueForAll(pair => _erasing.Contains(Keys.Position(pair.Key))),
+            "only an unfinished erase marks its messages as surviving");
         Require(All("D"u8).Count == rows.Count, "each place in a queue has its reminder");
         Require(
             All("W"u8).Count == rows.Count(row => row.Writer > 0), "a writer's index has only its reminders");

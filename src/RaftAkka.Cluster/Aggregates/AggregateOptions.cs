@@ -38,10 +38,10 @@ public sealed class AggregateOptions
     public TimeSpan AnswerRetention { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// An erase waits for the messages from and to its aggregate. If some remain, true lets it fail and
-    /// remove nothing, and false lets it drop them and log an error. Default false.
+    /// True lets an erase wait for the pending messages to its aggregate, and fail if one remains. False lets
+    /// it drop them at once, and lose their effect. Default true.
     /// </summary>
-    public bool FailEraseIfMessagesPending { get; set; }
+    public bool FailEraseIfMessagesPending { get; set; } = true;
 
     /// <summary>
     /// Gets an id whose events contradict a snapshot that an actor or an import has left, and chooses between

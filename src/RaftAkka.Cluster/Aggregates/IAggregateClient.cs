@@ -75,11 +75,13 @@ public interface IAggregateClient<TAggregate>
     /// Removes an aggregate's events, snapshots, keys, answers and reminders. It then has its initial state.
     /// </summary>
     /// <remarks>
-    /// It first waits for the pending messages from and to the aggregate: up to <c>CallTimeout</c>, but only
-    /// about 7 s for a failing one, and not within that aggregate's own handler. It drops those that remain,
-    /// unless <see cref="AggregateOptions.FailEraseIfMessagesPending"/> is set.
+    /// The messages that it has sent still arrive. While a message to it is pending, the erase waits for up
+    /// to <c>CallTimeout</c>, and then fails: see <see cref="AggregateOptions.FailEraseIfMessagesPending"/>.
+    /// In the aggregate's own handler, the call returns at once, and takes effect with the decision.
     /// </remarks>
-    /// <exception cref="AggregateCallException">The erase is not finished. Call again.</exception>
+    /// <exception cref="AggregateCallException">
+    /// Nothing is removed, unless the outcome is unknown. It is safe to call again.
+    /// </exception>
     Task EraseAsync(string id, CancellationToken cancellationToken = default);
 }
 

@@ -30,9 +30,7 @@ public static class TestRegion
         var guardian = ((Guardian)system.RegisterExtension(new GuardianProvider())).Actor;
         var parent = ChildOf(guardian, Props.Create<Parent>(), Uri.EscapeDataString(typeName));
         var region = ChildOf(parent, Props.Create(() => new Region(create, extractor)), "shard");
-        var reminders = RaftReminders.Get(system);
-        reminders.RegisterEntities(typeName, region);
-        reminders.Entities.AddTestRegion(typeName, region);
+        RaftReminders.Get(system).RegisterEntities(typeName, region);
         return region;
     }
 

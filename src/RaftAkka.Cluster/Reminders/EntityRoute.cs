@@ -67,34 +67,6 @@ internal sealed class EntityRoute(IActorRef region, ILoggingAdapter log)
         return envelope;
     }
 
-    /// <summary>Finds the entity of a reminder without delivering it, and starts that entity.</summary>
-    /// <returns>Null unless the extractor routes <see cref="Identify"/> as it routes the reminder.</returns>
-    public async Task<IActorRef?> IdentifyAsync(Reminder reminder, CancellationToken token)
-    {
-        var question = new ShardingEnvelope(reminder.Recipient.EntityId!, new Identify(null));
-        return RoutesAlike(question, reminder)
-            ? (await region.Ask<ActorIdentity>(question, token).ConfigureAwait(false)).Subject
-            : null;
-    }
-
-    private bool RoutesAlike(ShardingEnvelope question, Reminder reminder)
-    {
-        if (_extractor is null) return false;
-
-        var delivery = new ShardingEnvelope(question.EntityId, reminder);
-        try
-        {
-            return FindFault(new ExtractorTrial(_extractor, reminder), delivery) is null
-                && _extractor.ShardId(question.EntityId, question)
-                    == _extractor.ShardId(delivery.EntityId, delivery)
-                && _extractor.EntityMessage(question.Message) is Identify;
-        }
-        catch (Exception)
-        {
-            return false;   // An extractor may throw for a message that it does not know.
-        }
-    }
-
     private Fault? FindFault(ExtractorTrial trial, ShardingEnvelope envelope)
     {
         var fault = new Fault("gives no shard for a ShardingEnvelope", ShardRemedy);

@@ -9,8 +9,8 @@ namespace RaftAkka.Cluster.Reminders;
 public static class EraseWithReminders
 {
     /// <summary>
-    /// As <see cref="RaftPersistence.EraseAsync(string, string, CancellationToken)"/>, but first cancels all
-    /// reminders of a recipient, even if the id does not exist.
+    /// As <see cref="RaftPersistence.EraseAsync(string, string, CancellationToken)"/>, and also removes
+    /// all reminders of a recipient, even if the id does not exist.
     /// </summary>
     /// <param name="persistence">The extension of the actor system.</param>
     /// <param name="persistenceId">The id to erase.</param>
@@ -18,7 +18,8 @@ public static class EraseWithReminders
     /// <param name="journalPluginId">The path of the section of the id's journal.</param>
     /// <param name="cancellationToken">Ends the wait. The erase may then be unfinished.</param>
     /// <returns>Whether the id existed.</returns>
-    /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
+    /// <exception cref="OutcomeUnknownException">The erase may be unfinished. Call again.</exception>
+    /// <exception cref="RaftClientException">Any other one: the erase has removed nothing.</exception>
     public static Task<bool> EraseAsync(
         this RaftPersistence persistence, string persistenceId, Recipient recipient,
         string journalPluginId = RaftPersistence.JournalPluginId,

@@ -36,8 +36,6 @@ public sealed class RaftReminders : IExtension
         Recipients = new(
             system, (queue, send) => new ReminderDelivery(queue, send, Store, Settings, log), overdue.Report);
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
-        Entities = new LocalEntities(system, this, journal);
-        connection.AskEntity = EntityIdRelay.Start(system, Entities);
         runtime.Register<IReminderWork>(new ReminderWork(Store, Recipients));
         runtime.OnStop(StopSteps.StopReminders, Stop);
         runtime.OnStop(StopSteps.StoreAcknowledgements, () => Store.Acknowledged);
@@ -58,8 +56,6 @@ public sealed class RaftReminders : IExtension
     internal DeliveryReader Deliveries { get; }
 
     internal LocalRecipients Recipients { get; }
-
-    internal LocalEntities Entities { get; }
 
     internal ReminderMonitor Monitor { get; }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;

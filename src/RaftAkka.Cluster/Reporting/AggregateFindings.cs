@@ -2,6 +2,7 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Hosting.Health;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;

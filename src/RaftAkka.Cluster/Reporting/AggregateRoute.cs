@@ -26,7 +26,7 @@ internal sealed record AggregateRoute(string Name, string Region, string IdPrefi
     public static (string Text, AggregateLink? Link) SenderOf(
         IEnumerable<AggregateRoute> routes, StoredReminder message)
     {
-        var sender = message.Writer ?? "";
+        var sender = message.Sender ?? "";
         var owners = routes.Where(route => sender.StartsWith(route.IdPrefix, StringComparison.Ordinal));
         return Describe(owners.MaxBy(route => route.IdPrefix.Length), sender, route => route.IdPrefix.Length);
     }

@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Catalog;
 
-/// <summary>One fact about the application. Only clients read its value.</summary>
+/// <summary>One fact about the application. No command reads its value.</summary>
 /// <param name="Name">Its kind, a slash, and its subject.</param>
 /// <param name="Value">JSON.</param>
 internal sealed record CatalogEntry(string Name, ReadOnlyMemory<byte> Value)

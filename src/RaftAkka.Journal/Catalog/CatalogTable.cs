@@ -35,6 +35,14 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
         return new CatalogPage(head, lastOffset, IsLast: true, entries);
     }
 
+    public static List<CatalogEntry> ReadUnder(ReadOnlySpan<byte> prefix, IStateReader view)
+    {
+        var entries = new List<CatalogEntry>();
+        using var rows = view.Scan([.. HeadKey, .. prefix], Keys.EndOf([.. HeadKey, .. prefix]));
+        while (rows.MoveNext()) entries.AddRange(CatalogEntry.ReadAll(rows.Value.ToArray()));
+        return entries;
+    }
+
     public Done Adopt()
     {
         if (FindHead(state) is null) Write(new CatalogHead(Revision: 0, counters.LastOffset));

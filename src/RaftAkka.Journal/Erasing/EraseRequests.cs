@@ -1,13 +1,90 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Erasing;
 
-/// <summary>Removes an id, and then does what <see cref="ContinueErasing"/> does.</summary>
+/// <summary>
+/// The erase before feature level 7. It removes an id with the messages that it has sent, and then does what
+/// <see cref="ContinueErasing"/> does.
+/// </summary>
 internal sealed record EraseId(ReadOnlyMemory<byte> Id) : JournalCommand
 {
     public override ReadOnlyMemory<byte> Scope => Id;
+}
+
+/// <summary>
+/// As <see cref="EraseId"/>, but the id's sent messages survive, and the reminders to its recipients go.
+/// While a message to those is pending, the reply is <see cref="MessagePending"/>. If the id is erased and
+/// has had no event since, no message stops the command, and it drops none.
+/// </summary>
+/// <param name="Id">The persistence id.</param>
+/// <param name="Recipients">The names under which the id gets messages and reminders.</param>
+internal sealed record EraseWithRecipients(ReadOnlyMemory<byte> Id, IReadOnlyList<string> Recipients)
+    : JournalCommand
+{
+    public const int RecipientsMax = 16;
+
+    /// <summary>Whether it drops the pending messages to the recipients, and is never refused.</summary>
+    public bool DropsMessages { get; init; }
+
+    /// <summary>Whether an aggregate has the id, even if only an actor has written it so far.</summary>
+    public bool IsAggregate { get; init; }
+
+    public override ReadOnlyMemory<byte> Scope => Id;
+}
+
+/// <summary>
+/// Stores decisions, and erases their aggregate in the same step. Pending messages to it neither stop the
+/// erase nor go. The replies are those of any write, so <see cref="ContinueErasing"/> must follow.
+/// </summary>
+internal sealed record StoreAndErase : StoreDecisions
+{
+    [SetsRequiredMembers]
+    public StoreAndErase(StoreDecisions write, string recipient)
+        : base(write) => (Recipient, Headers) = (recipient, (write as StoreLargeDecision)?.Headers);
+
+    /// <summary>The name under which the aggregate gets reminders.</summary>
+    public string Recipient { get; }
+
+    /// <summary>Null unless the write is a <see cref="StoreLargeDecision"/>.</summary>
+    public byte[]? Headers { get; }
+}
+
+/// <summary>
+/// Asks for the recipients that the catalog gives to an id. An id of no aggregate has none. The answer is
+/// null before feature level 7.
+/// </summary>
+internal sealed record FindRecipients(ReadOnlyMemory<byte> Id) : JournalQuery<List<string>?>
+{
+    public override ReadOnlyMemory<byte> Scope => Id;
+}
+
+/// <summary>Why a message does not arrive. The numbers are part of the format.</summary>
+internal enum MessageObstacle
+{
+    None = 0,
+    Failing = 1,
+    ClassPaused = 2,
+    AllPaused = 3,
+    Parked = 4,
+}
+
+/// <summary>An erase has removed nothing, because this message is pending.</summary>
+internal sealed record MessagePending(string Recipient, string Key, MessageObstacle Obstacle) : JournalRefusal
+{
+    public bool NeedsOperator => Obstacle > MessageObstacle.Failing;
+
+    public static MessagePending Of(StoredReminder message, Pauses pauses) => new(
+        message.Recipient, message.Key,
+        message.Status is { IsParked: true } ? MessageObstacle.Parked
+        : pauses.IsAll ? MessageObstacle.AllPaused
+        : pauses.Covers(message.Queue) ? MessageObstacle.ClassPaused
+        : message.Status is { IsFailing: true } ? MessageObstacle.Failing
+        : MessageObstacle.None);
 }
 
 /// <summary>Deletes some keys of any id whose erase is unfinished.</summary>
@@ -18,10 +95,15 @@ internal sealed record ContinueErasing(ReadOnlyMemory<byte> PermittedId) : Journ
 }
 
 /// <summary>A step has deleted keys. All erases are finished once a step is <see cref="Done"/>.</summary>
-/// <param name="HasRemovedId">Whether the step was an <see cref="EraseId"/> of an id that existed.</param>
-internal sealed record EraseContinues(bool HasRemovedId) : JournalReply;
+/// <param name="HasRemovedId">Whether the step was the erase of an id that existed.</param>
+/// <param name="Dropped">The number of messages to the id that it has dropped.</param>
+internal sealed record EraseContinues(bool HasRemovedId, long Dropped = 0) : JournalReply
+{
+    /// <summary>The count ends here.</summary>
+    public const int DroppedMax = 1000;
+}
 
-/// <summary>Waits for erases after an offset. An id without events has no offset, and is left out.</summary>
+/// <summary>Waits for erases after an offset. <see cref="EraseId"/> omits an id without events.</summary>
 internal sealed record PollErases(long After) : JournalQuery<EraseNews>;
 
 /// <summary>The ids that may have been erased between the offset of a poll and the last one.</summary>

@@ -27,30 +27,43 @@ internal sealed class Erasures(
 
     private readonly ProjectionTraces _traces = new(state, counters, projections);
     private readonly SkipTable _skips = new(state);
+    private readonly RecipientErasures _recipients = new(state, reminders);
 
     // The numbers of the unfinished erases. The engine skips the keys of finished ones slowly.
     private readonly SortedSet<long> _unfinished = ReadUnfinished(state);
 
-    public JournalReply Erase(EraseId erase)
+    public JournalReply Erase(EraseId erase) => Finish(erase.Id.Span, TryRemove(erase.Id.Span));
+
+    public JournalReply Erase(EraseWithRecipients erase)
     {
-        var id = erase.Id.Span;
-        var exists = TryRemove(id);
+        var isRepeated = IsErased(erase.Id.Span);
+        if (!isRepeated && !erase.DropsMessages && _recipients.FindPending(erase.Recipients) is { } pending)
+            return pending;
 
-        // An erase by the old rules may have left traces.
-        if (exists || (counters.HasStrictRules && EraseMarks.OffsetOf(state, id) > 0)) _traces.Remove(id);
-        var step = Continue();
-        if (!exists) return step;
+        var dropped = erase.DropsMessages && !isRepeated ? _recipients.CountMessages(erase.Recipients) : 0;
+        _recipients.Remove(erase.Recipients, dropsMessages: erase.DropsMessages && !isRepeated);
 
-        polls.OnErased(id);
-        return new EraseContinues(HasRemovedId: true);
+        // An aggregate whose first message is dropped needs a mark, or a repeated erase would drop the next.
+        var needsMark = erase.IsAggregate && dropped > 0;
+        var exists = TryRemoveKeepingMessages(erase.Id.Span, erase.IsAggregate, needsMark);
+        var step = Finish(erase.Id.Span, exists);
+        return dropped > 0 ? new EraseContinues(exists, dropped) : step;
     }
 
-    /// <summary>Deletes some keys of the first id whose erase is unfinished.</summary>
+    /// <summary>Call it once the decisions of the write are stored.</summary>
+    public Done EraseAfter(StoreAndErase write)
+    {
+        _recipients.Remove([write.Recipient], dropsMessages: false);
+        Finish(write.Id.Span, TryRemoveKeepingMessages(write.Id.Span, isAggregate: true, needsMark: true));
+        return Done.Instance;
+    }
+
+    /// <summary>Deletes some keys of the first id or recipient whose erase is unfinished.</summary>
     public JournalReply Continue()
     {
         var hasWork = _unfinished.Count > 0;
         if (hasWork) Step(_unfinished.Min);
-        else hasWork = kept.TryContinueErasing();
+        else hasWork = _recipients.TryContinue() || kept.TryContinueErasing();
         if (counters.HasStrictRules) _traces.ClearFailures();
         return hasWork ? new EraseContinues(HasRemovedId: false) : Done.Instance;
     }
@@ -75,6 +88,42 @@ internal sealed class Erasures(
         using var all = state.Scan("X"u8, "Y"u8);
         while (all.MoveNext()) numbers.Add(Keys.Position(all.Key));
         return numbers;
+    }
+
+    // Whether the id is erased, and has had no event since.
+    private bool IsErased(ReadOnlySpan<byte> name) =>
+        EraseMarks.OffsetOf(state, name) > 0 && ids.Find(name) is not { Highest: > 0 };
+
+    private JournalReply Finish(ReadOnlySpan<byte> id, bool exists)
+    {
+        // An erase by the old rules may have left traces.
+        if (exists || (counters.HasStrictRules && EraseMarks.OffsetOf(state, id) > 0)) _traces.Remove(id);
+        var step = Continue();
+        if (!exists) return step;
+
+        polls.OnErased(id);
+        return new EraseContinues(HasRemovedId: true);
+    }
+
+    private bool TryRemoveKeepingMessages(ReadOnlySpan<byte> name, bool isAggregate, bool needsMark)
+    {
+        var (old, id) = (EraseMarks.Find(state, name), ids.Find(name));
+        var (revision, highest) = id is null ? (0, 0) : (outcomes.HeadOf(id).Revision, id.Highest);
+        if (id is not null) state.Put(Keys.SurvivingMessages(id.Record.Number), []);
+        TryRemove(name);
+
+        var hasHistory = revision > 0 || highest > 0;
+        if (!hasHistory && (id is not null || needsMark))
+            erasePolls.OnErased(name, ++counters.LastOffset);   // An actor may have only snapshots.
+        if (hasHistory || needsMark)
+            EraseMarks.Put(state, name, old with
+            {
+                Offset = counters.LastOffset,
+                Erases = old.Erases + 1,
+                Revision = Math.Max(old.Revision, revision),
+                SequenceNr = Math.Max(old.SequenceNr, isAggregate || revision > 0 ? highest : 0),
+            });
+        return id is not null;
     }
 
     private bool TryRemove(ReadOnlySpan<byte> name)
@@ -153,6 +202,7 @@ internal sealed class Erasures(
         }
 
         state.Delete(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Number));
+        if (counters.HasCatalog) state.Delete(Keys.SurvivingMessages(id.Number));
         _unfinished.Remove(id.Number);
     }
 

@@ -30,6 +30,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
         if (!lane.TryInvite(time)) return null;
 
         var row = FindFirstIn(queue, lane);
+        if (table.TryDeleteErased(row)) return null;
+
         var (claims, status) = (Math.Min(row.Reminder.Attempts, int.MaxValue - 1), row.Reminder.Status!);
         var invited = row.Reminder with
         {
@@ -76,7 +78,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
     private bool TryApply(MessageEdit edit, QueueTime time)
     {
         if (ReminderTable.Find(state, edit.Message.Name()) is not { } row
-            || (row.Reminder.Token, row.Reminder.Due) != (edit.Message.Token, edit.Message.Due))
+            || (row.Reminder.Token, row.Reminder.Due) != (edit.Message.Token, edit.Message.Due)
+            || table.TryDeleteErased(row))
             return false;
 
         var status = row.Reminder.Status ?? MessageStatus.None;

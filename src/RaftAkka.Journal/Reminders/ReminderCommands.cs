@@ -54,7 +54,8 @@ internal sealed class ReminderCommands(
     /// <summary>Whether a reminder still has this token and due time.</summary>
     public bool IsPending(StoredReminder reminder) =>
         ReminderTable.Find(state, reminder.Name()) is { } row && IsSame(row.Reminder, reminder)
-        && (row.Writer == 0 || IsId(row.Writer));
+        && !table.Erased.Covers(row)
+        && (!ReminderTable.HasErasedWriter(state, row) || ReminderTable.Survives(state, row));
 
     public RemindersClaimed Claim(ClaimReminders claim, long leaderTime)
     {
@@ -85,6 +86,7 @@ internal sealed class ReminderCommands(
 
             var old = ReminderTable.Find(state, due.Value)!;
             bytes += due.Value.Length + old.Reminder.Message.Length;
+            if (table.TryDeleteErased(old)) continue;
             if (old.Reminder.Status is not null && messages.TryWithhold(old, time)) continue;
 
             var attempts = Math.Min(old.Reminder.Attempts, int.MaxValue - 1);
@@ -177,11 +179,9 @@ internal sealed class ReminderCommands(
         var (wanted, old) = (edit.Reminder, ReminderTable.Find(state, edit.Reminder.Name()));
 
         // A reminder vanishes with the first step of its id's erase, and only its keys remain.
-        if (counters.HasStrictRules && old is { Writer: > 0 } && !IsId(old.Writer))
-        {
-            table.Delete(old);
-            old = null;
-        }
+        if (old is not null && table.TryDeleteErased(old)) old = null;
+        if (counters.HasStrictRules && old is not null && ReminderTable.HasErasedWriter(state, old))
+            old = table.DeleteOrDetach(old);
 
         if (edit.Schedules) Schedule(edit, old, writer, now);
         else if (edit.Action == ReminderAction.Import)
@@ -225,9 +225,6 @@ internal sealed class ReminderCommands(
         var due = Math.Min(time, StoredReminder.TicksMax);
         return reminder with { Due = due, Next = due, Attempts = 0, Claimed = 0, Status = null };
     }
-
-    private bool IsId(long number) =>
-        state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Number(number)) is not null;
 
     private long NumberOf(string id) => ids.FindOrAdd(Encoding.UTF8.GetBytes(id)).Record.Number;
 }

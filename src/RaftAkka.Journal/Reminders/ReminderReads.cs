@@ -90,13 +90,16 @@ internal static class ReminderReads
         }
     }
 
-    /// <summary>Null if the writer is gone: its reminders vanish with the first step of its erase.</summary>
+    /// <summary>Null if the first step of an erase has removed it.</summary>
     public static StoredReminder? WithWriter(IStateReader view, ReminderRow row)
     {
+        if (ErasedRecipients.Covers(view, row)) return null;
         if (row.Writer == 0) return row.Reminder;
 
         var id = view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Number(row.Writer));
-        return id is null ? null : row.Reminder with { Writer = Encoding.UTF8.GetString(id) };
+        if (id is not null) return row.Reminder with { Writer = Encoding.UTF8.GetString(id) };
+
+        return ReminderTable.Survives(view, row) ? row.Reminder.WithoutError() : null;
     }
 
     /// <summary>Collects reminders with their writers, and counts their bytes.</summary>

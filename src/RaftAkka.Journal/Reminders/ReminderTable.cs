@@ -13,7 +13,7 @@ namespace RaftAkka.Persistence.Reminders;
 internal sealed record ReminderRow(StoredReminder Reminder, long Serial, long Writer);
 
 /// <summary>
-/// Stores the reminders with their indexes: see <see cref="Keys"/>. Only the pauses stay in memory.
+/// Stores the reminders with their indexes: see <see cref="Keys"/>. No reminder stays in memory.
 /// </summary>
 internal sealed class ReminderTable(IStateWriter state, Counters counters, ReminderPolls polls)
 {
@@ -22,6 +22,19 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         new(StringComparer.Ordinal);
 
     public Pauses Pauses { get; private set; } = Pauses.ReadFrom(state);
+
+    public ErasedRecipients Erased { get; } = new(state);
+
+    /// <summary>Whether an erase has removed the reminder, and has yet to delete its row.</summary>
+    public static bool IsErased(IStateReader view, ReminderRow row) =>
+        (HasErasedWriter(view, row) && !Survives(view, row)) || ErasedRecipients.Covers(view, row);
+
+    public static bool HasErasedWriter(IStateReader view, ReminderRow row) =>
+        row.Writer > 0 && view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Number(row.Writer)) is null;
+
+    /// <summary>Whether the row of an erased writer is a message that still has to arrive.</summary>
+    public static bool Survives(IStateReader view, ReminderRow row) =>
+        MessageKeys.IsMessage(row.Reminder.Key) && view.Find(Keys.SurvivingMessages(row.Writer)) is not null;
 
     public static ReminderQueue? FindQueue(IStateReader view, string name) =>
         view.Find(QueueKey(name)) is { } stored ? ReminderQueue.Decode(name, stored) : null;
@@ -79,14 +92,35 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
 
         var place = (reminder.Next, ++queue.LastSerial);
         if (place.CompareTo(queue.First) < 0) queue.First = place;
-        using var value = new Packer();
-        reminder.WriteBody(value.Number(queue.LastSerial).Number(writer));
-        if (reminder.Trace is not [] || reminder.NeedsLevelOfCatalog) value.Bytes(reminder.Trace);
-        if (reminder.NeedsLevelOfCatalog) reminder.WriteIdentity(value);
-        reminder.Status?.WriteTo(value);
-        StatusIndex.Replace(state, queue, name, old?.Reminder.Status, reminder.Status);
-        state.Put(KeyOf(name), value.Written);
+        Write(queue, name, old, new ReminderRow(reminder, queue.LastSerial, writer));
         state.Put(DueKey(queue.Name, place), name);
+    }
+
+    /// <summary>
+    /// Deletes the row of an erased writer, unless it <see cref="Survives"/>. It then loses its writer and
+    /// its error, but keeps its position, which a claim may have named.
+    /// </summary>
+    /// <returns>The row that remains.</returns>
+    public ReminderRow? DeleteOrDetach(ReminderRow old)
+    {
+        if (!Survives(state, old))
+        {
+            Delete(old);
+            return null;
+        }
+
+        var (name, row) = (old.Reminder.Name(), new ReminderRow(old.Reminder.WithoutError(), old.Serial, 0));
+        state.Delete(WriterKey(old.Writer, name));
+        Write(Open(old.Reminder.Queue), name, old, row);
+        return row;
+    }
+
+    /// <summary>Call it before a row is stored again: see <see cref="ErasedRecipients"/>.</summary>
+    public bool TryDeleteErased(ReminderRow row)
+    {
+        var isErased = Erased.Covers(row);
+        if (isErased) Delete(row);
+        return isErased;
     }
 
     public void Delete(ReminderRow old)
@@ -105,7 +139,7 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         polls.OnOpened(state);
     }
 
-    /// <summary>Deletes reminders that the writes of an id have scheduled.</summary>
+    /// <summary>Deletes what an erased id has scheduled, and detaches what survives.</summary>
     /// <param name="writer">The id's number.</param>
     /// <param name="from">The name to begin at. It becomes the last one that is deleted.</param>
     /// <returns>
@@ -116,7 +150,7 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         var keys = 0;
         using var index = state.Scan(WriterKey(writer, from), WriterKey(writer + 1, []));
         for (; keys < JournalLimits.DeleteKeysMax && index.MoveNext(); keys += 3)
-            Delete(Find(state, from = index.Key[9..].ToArray())!);
+            DeleteOrDetach(Find(state, from = index.Key[9..].ToArray())!);
         return keys;
     }
 
@@ -135,6 +169,18 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         }
 
         _open.Clear();
+    }
+
+    private void Write(ReminderQueue queue, byte[] name, ReminderRow? old, ReminderRow row)
+    {
+        var reminder = row.Reminder;
+        using var value = new Packer();
+        reminder.WriteBody(value.Number(row.Serial).Number(row.Writer));
+        if (reminder.Trace is not [] || reminder.NeedsLevelOfCatalog) value.Bytes(reminder.Trace);
+        if (reminder.NeedsLevelOfCatalog) reminder.WriteIdentity(value);
+        reminder.Status?.WriteTo(value);
+        StatusIndex.Replace(state, queue, name, old?.Reminder.Status, reminder.Status);
+        state.Put(KeyOf(name), value.Written);
     }
 
     private static byte[] QueueKey(string name) => [(byte)'Q', .. Encoding.UTF8.GetBytes(name)];

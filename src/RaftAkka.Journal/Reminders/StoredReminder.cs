@@ -71,6 +71,16 @@ internal sealed record StoredReminder(string Recipient, string Key)
         ? Recipient[..(slash + 1)]
         : Recipient;
 
+    /// <summary>The id that has sent or scheduled it, even if that id is erased.</summary>
+    public string? Sender => Writer ?? MessageKeys.SenderOf(Key);
+
+    /// <summary>The same after its sender's erase. An error may quote that sender's data.</summary>
+    public StoredReminder WithoutError()
+    {
+        var status = (Status ?? MessageStatus.None) with { Error = "", ErrorTime = 0 };
+        return this with { Status = status == MessageStatus.None ? null : status };
+    }
+
     /// <summary>The bytes that identify it, and by which lists are sorted. UTF-8 has no 0xFF.</summary>
     public byte[] Name() => [.. Encoding.UTF8.GetBytes(Recipient), 0xFF, .. Encoding.UTF8.GetBytes(Key)];
 

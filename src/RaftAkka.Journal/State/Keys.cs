@@ -35,6 +35,8 @@ namespace RaftAkka.Persistence.State;
 /// X number            how far the keys of an erased id are deleted        (Erasures)
 /// Y hash              the offset of the last erase of the id with that hash (EraseMarks)
 /// Z ...               the catalog of the application                      (CatalogTable)
+/// xm number           nothing: the messages of that erased id survive     (ReminderTable)
+/// xr recipient        which of its rows an unfinished erase has removed   (ErasedRecipients)
 /// </code>
 /// A method overwrites the key that the same instance returned before.
 /// </remarks>
@@ -66,6 +68,9 @@ internal readonly ref struct Keys(Span<byte> buffer)
 
     /// <summary>The key after all that continue a prefix with UTF-8 or with a number.</summary>
     public static byte[] EndOf(ReadOnlySpan<byte> prefix) => [.. prefix, 0xFF];
+
+    public static byte[] SurvivingMessages(long number) =>
+        [.. "xm"u8, .. new Keys(new byte[8]).Ending(0, number)];
 
     public static byte[] Projection(ReadOnlySpan<byte> name) => [.. "Pp"u8, .. name];
 

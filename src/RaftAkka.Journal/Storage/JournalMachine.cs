@@ -112,6 +112,7 @@ public sealed class JournalMachine :
             WriteWithReminders write => new(GrowthOfWrite(write) + GrowthOfEdits(write.Edits.Span)),
             WriteEvents write => new(GrowthOfWrite(write)),
             StoreLargeDecision large => new(large.Decisions.Length),
+            StoreAndErase last => new(last.Decisions.Length, MayUseSpare: true),
             StoreDecisions or ImportKeys => new(command.Length),
             ChangeReminders change => new(GrowthOfEdits(change.Edits.Span)),
 

@@ -1,6 +1,7 @@
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -38,6 +39,7 @@ internal static class JournalReads
             ReadOutcomes query => DecisionAnswers.Encode(DecisionReads.StatusOf(query, view, counters)),
             ReadUseOfHeaders => [counters.MayHaveHeaders ? (byte)1 : (byte)0],
             ReadCatalog query => CatalogFrames.Encode(CatalogTable.Read(query, view, end.LastOffset)),
+            FindRecipients query => EraseFrames.EncodeAnswer(AggregateRecipients.Find(query, view)),
             ReadMessages query => DecisionAnswers.Encode(StatusReads.MarkIfPaused(
                 ReminderReads.List(new ListReminders(query.Prefix, query.CountMax), view), view)),
             ListTroubled query => AnswerCodec.Encode(StatusReads.List(query, view)),

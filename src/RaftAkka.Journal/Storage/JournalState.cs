@@ -137,6 +137,7 @@ internal sealed class JournalState
             ProjectionCommand when _importLock.IsHeld => new UnknownProjection(),
             StoreDecisions or ChangeMessages or PauseDeliveries when _importLock.IsHeld =>
                 new ImportUnfinished(),
+            EraseWithRecipients when _importLock.IsHeld => new ImportUnfinished(),
             ImportReminders or ImportKeys or ImportPauses when !_importLock.IsHeld => new NotImporting(),
             _ => null,
         };
@@ -146,6 +147,8 @@ internal sealed class JournalState
     {
         WriteWithReminders write => _reminders.Write(write, now),
         WriteEvents write => _events.Write(write),
+        StoreAndErase write =>
+            _decisions.Store(write, now) is JournalRefusal refusal ? refusal : _erasures.EraseAfter(write),
         StoreDecisions write => _decisions.Store(write, now),
         DeleteEvents delete => Delete(delete),
         AdvanceId advance => _events.Advance(advance.Id.Span, advance.To),
@@ -163,6 +166,7 @@ internal sealed class JournalState
         ProjectionCommand ofProjection => _projections.Apply(ofProjection, now),
         ViewCommand ofView => _views.Apply(ofView, now),
         EraseId erase => _erasures.Erase(erase),
+        EraseWithRecipients erase => _erasures.Erase(erase),
         ContinueErasing => _erasures.Continue(),
         ImportEvents import => _import.Import(import),
         ImportReminders import => _reminders.Change(import.Edits.Span, now),

@@ -42,10 +42,10 @@ internal sealed class ReplicaFeed
 
         switch (command)
         {
-            case StoreDecisions write:
+            case StoreDecisions write and not StoreAndErase:
                 if (reply is Done) watcher.OnStored(write);
                 break;
-            case WriteEvents or DeleteEvents or AdvanceId or EraseId:
+            case WriteEvents or DeleteEvents or AdvanceId or EraseId or EraseWithRecipients or StoreAndErase:
                 watcher.OnChanged(command.Scope.Span);
                 break;
             case StoreOffset store:

@@ -41,6 +41,7 @@ internal static class AnswerCodec
             ReadView => DecodeViewPage(bytes),
             FindDeleted => DecodeSearch(bytes),
             ReadCatalog => CatalogFrames.DecodePage(bytes),
+            FindRecipients => EraseFrames.DecodeAnswer(bytes.Span),
             PingJournal => bytes.IsEmpty,
             ReadUseOfHeaders => bytes.Span is [1],
             _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),

@@ -1,6 +1,7 @@
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
@@ -52,7 +53,8 @@ internal static class CommandCheck
     private static int DataBytesMax(JournalCommand command) => command switch
     {
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
-        StoreLargeDecision => RepeatedHeaders.PackedBytesMax,
+        StoreLargeDecision or StoreAndErase => RepeatedHeaders.PackedBytesMax,
+        EraseWithRecipients => JournalLimits.ChunkBytesMax,
         WriteEvents or ImportProjections or StoreDecisions or ImportKeys or ChangeCatalog =>
             JournalLimits.WriteBytesMax,
         ChangeMessages or ImportMarks or ImportPauses => JournalLimits.WriteBytesMax,

@@ -76,7 +76,7 @@ internal static class DecisionFrames
                 + $"{JournalLimits.ReminderEditsMax} reminders");
     }
 
-    private static RequestFrame FrameOf(StoreDecisions write) =>
+    public static RequestFrame FrameOf(StoreDecisions write) =>
         new(FrameKind.StoreDecisions, Source.Id, write.Id)
         {
             Level = write.Floor > 0 ? RequestFrame.LevelOfCatalog
@@ -89,13 +89,13 @@ internal static class DecisionFrames
             Data = write.Decisions,
         };
 
-    private static StoreLargeDecision LargeWriteOf(in RequestFrame frame)
+    public static StoreLargeDecision LargeWriteOf(in RequestFrame frame)
     {
         var (decision, headers) = RepeatedHeaders.Unpack(frame.Data.Span);
         return new(WriteOf(frame with { Data = decision }), headers);
     }
 
-    private static StoreDecisions WriteOf(in RequestFrame frame) =>
+    public static StoreDecisions WriteOf(in RequestFrame frame) =>
         new(frame.Name, frame.N1, frame.N2, frame.Data)
         {
             KnownOffset = frame.N3,

@@ -30,6 +30,7 @@ internal enum ReplyCode
     CommandAlreadyStored = 22,
     MessageNotPending = 23,
     SkipRefused = 30,
+    MessagePending = 32,
 }
 
 /// <summary>
@@ -82,7 +83,10 @@ internal static class ReplyCodec
 
             (ReplyCode.More, DeleteEvents) => new DeleteContinues(To: frame.N1),
             (ReplyCode.More, RemoveSnapshots) => new RemovalContinues(From: frame.N1),
-            (ReplyCode.More, EraseId or ContinueErasing) => new EraseContinues(HasRemovedId: frame.N2 > 0),
+            (ReplyCode.More, EraseId or EraseWithRecipients or ContinueErasing) =>
+                new EraseContinues(HasRemovedId: frame.N2 > 0, Dropped: frame.N1),
+            (ReplyCode.Conflict, EraseWithRecipients) => new ImportUnfinished(),
+            (ReplyCode.MessagePending, _) => EraseFrames.PendingOf(frame),
 
             (ReplyCode.More, ReleaseEvents) => new ReleaseContinues(After: frame.N1),
             (ReplyCode.Conflict, WriteEvents or StoreOffset) when frame.N2 > 0 =>
@@ -132,7 +136,8 @@ internal static class ReplyCodec
 
         DeleteContinues more => new(ReplyCode.More, more.To),
         RemovalContinues more => new(ReplyCode.More, more.From),
-        EraseContinues more => new(ReplyCode.More, N2: more.HasRemovedId ? 1 : 0),
+        EraseContinues more => new(ReplyCode.More, more.Dropped, more.HasRemovedId ? 1 : 0),
+        MessagePending pending => EraseFrames.FrameOf(pending),
 
         WriterConflict conflict => new(ReplyCode.Conflict, conflict.Highest),
 

@@ -20,7 +20,7 @@ internal static class RequestDecoder
     public static JournalRequest Decode(in RequestFrame frame) =>
         OfEvents(frame) ?? OfSnapshots(frame) ?? OfReminders(frame) ?? OfProjections(frame)
             ?? OfCopying(frame) ?? ViewFrames.Decode(frame) ?? DecisionFrames.Decode(frame)
-            ?? CatalogFrames.Decode(frame) ?? MessageFrames.Decode(frame)
+            ?? CatalogFrames.Decode(frame) ?? MessageFrames.Decode(frame) ?? EraseFrames.Decode(frame)
         ?? throw new InvalidDataException($"the request has the unknown kind {(int)frame.Kind}");
 
     private static long? Known(long number) => number > 0 ? number - 1 : null;

@@ -15,6 +15,7 @@ internal static class RequestEncoder
 {
     public static byte[] Encode(this JournalRequest request) =>
         (OfEvents(request) ?? OfSnapshots(request) ?? OfReminders(request) ?? OfProjections(request)
+            ?? EraseFrames.Encode(request)
             ?? OfCopying(request) ?? ViewFrames.Encode(request) ?? DecisionFrames.Encode(request)
             ?? CatalogFrames.Encode(request) ?? MessageFrames.Encode(request)
             ?? throw new ArgumentException($"{request.GetType().Name} has no bytes.", nameof(request)))

@@ -81,6 +81,7 @@ internal enum FrameKind
     AdoptCatalog = 114,
     ChangeCatalog = 115,
     ReadCatalog = 116,
+    EraseWithRecipients = 117,
 
     ChangeMessages = 118,
     PauseDeliveries = 119,

@@ -33,6 +33,7 @@ internal sealed class ActorHistory(string id)
     private long _recoveredSnapshot;
     private SnapshotLoad _load;
     private bool _doubtsSnapshot;
+    private bool _hasSavedSnapshot;
 
     private enum SnapshotLoad
     {
@@ -137,12 +138,6 @@ internal sealed class ActorHistory(string id)
     public ActorHistory? IfAbout(JournalClient journal, ReadOnlySpan<byte> id) =>
         (_journal ?? journal) == journal && id.SequenceEqual(_name) ? this : null;
 
-    /// <summary>The actor's persistence id; null unless it has read a page of that journal.</summary>
-    public string? IdIn(JournalClient journal)
-    {
-        lock (_changing) return _journal == journal ? _id : null;
-    }
-
     /// <summary>The <see cref="ActorCommand.KnownOffset"/>; null before the recovery's first page.</summary>
     public long? Offset
     {
@@ -176,6 +171,9 @@ internal sealed class ActorHistory(string id)
     /// <summary>Null unless the actor has its state from a snapshot here, and knows no event.</summary>
     public LoneSnapshot? LoneSnapshot =>
         HasSnapshotOfJournal && Highest == 0 ? new(_journal!, this, _name, _recoveredSnapshot) : null;
+
+    /// <summary>Whether the actor has loaded or saved a snapshot here, and knows no event.</summary>
+    public bool HasOnlySnapshots => Highest == 0 && (_hasSavedSnapshot || Loaded?.Journal == _journal);
 
     // An erase does not remove the snapshots of another store.
     private bool HasSnapshotOfJournal => _recoveredSnapshot > 0 && Loaded?.Journal == _journal;
@@ -273,7 +271,7 @@ internal sealed class ActorHistory(string id)
 
     private void OnStored(ActorCommand command)
     {
-        if (command is StoreSnapshot snapshot) _snapshot = snapshot.SequenceNr;
+        if (command is StoreSnapshot snapshot) (_snapshot, _hasSavedSnapshot) = (snapshot.SequenceNr, true);
         if (command is not WriteEvents write) return;
 
         _lastEventOffset = null;

@@ -3,9 +3,6 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>How a class of aggregates derives its persistence ids and its recipients from its ids.</summary>
 internal sealed record AggregateNaming(string IdPrefix, string Region)
 {
-    /// <summary>Makes the wait of an erase for the aggregate with an id; null for no wait.</summary>
-    public Func<string, IEraseWait>? NewEraseWait { get; init; }
-
     private string[] LongerPrefixes { get; init; } = [];
 
     /// <summary>The same beside other classes. Where prefixes are nested, the longest has an id.</summary>

@@ -4,22 +4,18 @@ namespace RaftAkka.Persistence.Calls;
 internal readonly record struct EntityRecipient(string ShardType, string EntityId)
 {
     /// <summary>
-    /// The entities that may have a persistence id, by the template's naming: <c>order-42</c> suggests the
-    /// entity <c>42</c> of <c>orders</c>. Both parts may have dashes, so each dash gives one.
+    /// The entities whose names match a persistence id: <c>order-42</c> suggests the entity <c>42</c> of
+    /// <c>orders</c> or of <c>order</c>. Both parts may have dashes, so each dash gives two.
     /// </summary>
-    /// <remarks>The journal does not store which entity has an id. Only the entity can confirm it.</remarks>
-    public static IEnumerable<EntityRecipient> CandidatesFor(string persistenceId) =>
-        AggregateCandidatesFor(persistenceId).Select(one => one with { ShardType = PluralOf(one.ShardType) });
-
-    /// <summary>
-    /// The aggregates that may have a persistence id, by their default naming: <c>wallet-ann</c> suggests the
-    /// aggregate <c>ann</c> of the region <c>wallet</c>.
-    /// </summary>
-    public static IEnumerable<EntityRecipient> AggregateCandidatesFor(string persistenceId)
+    public static IEnumerable<EntityRecipient> CandidatesFor(string persistenceId)
     {
         for (var at = 0; at < persistenceId.Length - 1 && persistenceId[at] != '/'; at++)
-            if (at > 0 && persistenceId[at] == '-')
-                yield return new(persistenceId[..at], persistenceId[(at + 1)..]);
+        {
+            if (at == 0 || persistenceId[at] != '-') continue;
+
+            yield return new(PluralOf(persistenceId[..at]), persistenceId[(at + 1)..]);
+            yield return new(persistenceId[..at], persistenceId[(at + 1)..]);
+        }
     }
 
     public override string ToString() => $"{ShardType}/{EntityId}";

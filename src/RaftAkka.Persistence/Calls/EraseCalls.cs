@@ -1,32 +1,31 @@
 using RaftAkka.Client;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>Sends the steps of an erase.</summary>
+/// <summary>Sends the steps of an erase. Applications, scripts and the tool all use this.</summary>
 internal static class EraseCalls
 {
-    /// <returns>The result of the first step; null if there was nothing to erase.</returns>
-    public static async Task<EraseContinues?> EraseAsync(
-        this JournalClient client, byte[] id, CancellationToken token, ErasedReminders? reminders = null)
-    {
-        // The client may remember rules that a restore has taken back, so an erase always asks.
-        await client.AdoptRulesAsync(token).ConfigureAwait(false);
-        await (reminders ?? new ErasedReminders(client, id)).CancelAsync(token).ConfigureAwait(false);
-        var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
-        if (reply is not EraseContinues first) return null;
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(500);
 
-        try
-        {
-            await client.FinishErasesAsync(id, token).ConfigureAwait(false);
-            return first;
-        }
-        catch (Exception e) when (e is RaftClientException or OperationCanceledException)
-        {
-            throw new OutcomeUnknownException(
-                "The id is gone, but queries by tag and of all events may still show some of its events. "
-                + $"Erase it again, or purge. The erase was interrupted: {e.Message}", e);
-        }
+    /// <returns>The result of the first step; null if there was nothing to erase.</returns>
+    /// <exception cref="OutcomeUnknownException">The erase may have taken effect, or a part has.</exception>
+    /// <exception cref="RaftClientException">Any other one: nothing is removed.</exception>
+    public static async Task<EraseContinues?> EraseAsync(
+        this JournalClient client, byte[] id, CancellationToken token, EraseOptions? options = null)
+    {
+        options ??= new();
+        var listed = await EraseRecipients.ReadCatalogAsync(client, id, token).ConfigureAwait(false);
+        if (options.Handler?.TryDeferErase(listed is null ? EraseAtOnceAsync : null) == true)
+            return new EraseContinues(HasRemovedId: true);
+
+        return await RunAsync(client, id, listed, options with { Handler = null }, token)
+            .ConfigureAwait(false);
+
+        // No other message to the id can arrive while its handler runs.
+        Task EraseAtOnceAsync() => RunAsync(client, id, listed, options with { Timeout = default }, token);
     }
 
     /// <summary>Finishes the erases of all ids. The id only shows the caller's permission.</summary>
@@ -34,5 +33,59 @@ internal static class EraseCalls
     {
         var step = new ContinueErasing(id);
         while (await client.ExecuteAsync(step, token).ConfigureAwait(false) is EraseContinues) continue;
+    }
+
+    private static async Task<EraseContinues?> RunAsync(
+        JournalClient client, byte[] id, List<string>? listed, EraseOptions options, CancellationToken token)
+    {
+        var (checks, first) = (new EraseChecks(client, id, options), default(EraseContinues));
+        try
+        {
+            first = await RepeatAsync(client, id, listed, checks, options, token).ConfigureAwait(false);
+            if (first is not null) await client.FinishErasesAsync(id, token).ConfigureAwait(false);
+            return first;
+        }
+        catch (Exception e) when (e is RaftClientException or OperationCanceledException
+            && (first is not null || checks.HasCanceled))
+        {
+            throw new OutcomeUnknownException(first is null
+                ? $"The erase has canceled the id's reminders, and has then failed: {e.Message}"
+                : "The id is gone, but queries by tag and of all events may still show some of its events. "
+                    + $"Erase it again, or purge. The erase was interrupted: {e.Message}", e);
+        }
+    }
+
+    private static async Task<EraseContinues?> RepeatAsync(
+        JournalClient client, byte[] id, List<string>? listed, EraseChecks checks, EraseOptions options,
+        CancellationToken token)
+    {
+        var start = options.Clock.GetTimestamp();
+        var recipients = await EraseRecipients.FindAsync(client, id, listed, options, token)
+            .ConfigureAwait(false);
+        for (var pause = FirstPause; ; pause = 2 * pause < PauseMax ? 2 * pause : PauseMax)
+        {
+            var reply = await TryAsync().ConfigureAwait(false);
+            if (reply is ImportUnfinished) throw EraseRefusals.OfImport(id);
+            if (reply is not MessagePending pending) return reply as EraseContinues;
+
+            var left = options.Timeout - options.Clock.GetElapsedTime(start);
+            if (pending.NeedsOperator || left <= TimeSpan.Zero) throw EraseRefusals.Of(id, pending);
+
+            await options.DelayAsync(pause < left ? pause : left, token).ConfigureAwait(false);
+        }
+
+        async Task<JournalReply> TryAsync()
+        {
+            if (await checks.ClearOtherJournalAsync(token).ConfigureAwait(false) is { } pending)
+                return pending;
+            if (listed is null) return await checks.EraseAsync(recipients, token).ConfigureAwait(false);
+
+            var erase = new EraseWithRecipients(id, recipients)
+            {
+                DropsMessages = options.DropsMessages,
+                IsAggregate = options.Aggregate is not null || listed is not [],
+            };
+            return await client.ExecuteAsync(erase, token).ConfigureAwait(false);
+        }
     }
 }

@@ -32,7 +32,7 @@ internal static class ReminderCalls
     /// their payloads. Each page comes from one view of the state. So a handler that replaces a message
     /// to the id with one from it cannot hide both from a list that fits one page.
     /// </summary>
-    /// <exception cref="MessagesUnlistedException">The role is limited.</exception>
+    /// <exception cref="NotPermittedException">The role is limited.</exception>
     public static async IAsyncEnumerable<StoredReminder> ListMessagesAsync(
         this JournalClient client, byte[] id, string? recipient, long count,
         [EnumeratorCancellation] CancellationToken token)
@@ -43,7 +43,7 @@ internal static class ReminderCalls
         var query = new ListMessages(id, name, count);
         while (query.CountMax > 0)
         {
-            var page = await ReadMessagePageAsync(client, query, token).ConfigureAwait(false);
+            var page = await client.QueryAsync(query, token).ConfigureAwait(false);
             foreach (var message in page.Messages) yield return message;
             if (page.Next is []) break;
 
@@ -64,19 +64,6 @@ internal static class ReminderCalls
         catch (QueryFailedException e) when (e.IsFinal)
         {
             return null;
-        }
-    }
-
-    private static async Task<MessagePage> ReadMessagePageAsync(
-        JournalClient client, ListMessages query, CancellationToken token)
-    {
-        try
-        {
-            return await client.QueryAsync(query, token).ConfigureAwait(false);
-        }
-        catch (NotPermittedException e)
-        {
-            throw new MessagesUnlistedException("this client's role may not read all ids", e);
         }
     }
 }

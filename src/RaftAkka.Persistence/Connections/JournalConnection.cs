@@ -54,14 +54,15 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     public SkippedSnapshots Skipped { get; } = new();
 
-    public EraseWatch Erases =>
-        LazyInitializer.EnsureInitialized(ref field, () => new EraseWatch(application, () => Client));
+    /// <summary>A test may set one that hears of no erase.</summary>
+    public EraseWatch Erases
+    {
+        get => LazyInitializer.EnsureInitialized(ref field, () => new EraseWatch(application, () => Client));
+        set;
+    }
 
-    /// <summary>Null unless this node runs the reminders of this journal.</summary>
-    public EntityIdQuery? AskEntity { get; set; }
-
-    /// <summary>The classes of aggregates that this node runs on this journal.</summary>
-    public ConcurrentBag<AggregateNaming> Aggregates { get; } = [];
+    /// <summary>Each class of aggregates that this process has added knows how to erase its ids.</summary>
+    public ConcurrentBag<Func<string, EraseOptions?>> AggregateErases { get; } = [];
 
     /// <summary>Null unless this node's recoveries wait for the journal's first answer.</summary>
     public HeldRecoveries? HeldRecoveries { get; set; }

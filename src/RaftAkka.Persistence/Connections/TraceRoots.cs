@@ -17,8 +17,8 @@ internal static class TraceRoots
         try
         {
             // An aggregate's write without a trace belongs to a request that was not sampled.
-            return RequestFrame.Decode(call.Body).Kind
-                    is not (FrameKind.StoreDecisions or FrameKind.StoreLargeDecision)
+            return RequestFrame.Decode(call.Body).Kind is not (FrameKind.StoreDecisions
+                    or FrameKind.StoreLargeDecision or FrameKind.EraseWithRecipients)
                 && RequestDecoder.Decode(call.Body) is ActorCommand;
         }
         catch (InvalidDataException)

@@ -9,8 +9,8 @@ using RaftAkka.Persistence.Erasing;
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
-/// Restarts the sharded entities of this node whose ids are erased. While it has entities, one long poll
-/// tells it which ids to check. The erase mark of an id decides, as it does for the entity's writes.
+/// Restarts the persistent actors of this node whose ids are erased, sharded or not. While it has such
+/// entities, one long poll tells it which ids to check.
 /// </summary>
 internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal)
 {
@@ -37,7 +37,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     public Task AddAsync(string id, ActorHistory? history, DroppedWrites writes)
     {
         if (history is not { Offset: { } offset } || LocalCell.Of(history.Actor) is not { } cell
-            || !_paths.IsWithinEntity(cell))
+            || _paths.IsOfAkka(cell))
             return Task.CompletedTask;
 
         var entity = new RunningEntity(cell, id, history, writes);
@@ -64,16 +64,21 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     /// <summary>Restarts the entity of an id that was just erased, without waiting for the poll.</summary>
     public async Task RestartAsync(string id, TimeSpan timeout, CancellationToken token)
     {
-        // Without a cluster, only the region of a test has entities.
         lock (_changing)
             if (!system.Settings.HasCluster && _entities.IsEmpty) return;
 
         var name = Encoding.UTF8.GetBytes(id);
         var erasedAt = (await journal().GapsAsync(token, name).ConfigureAwait(false)).ErasedAt;
         var restarts = Take(erasedAt, [EraseNews.FingerprintOf(name)])
-            .Where(entity => entity.Id == id).Select(entity => entity.RestartIfOlderAsync(erasedAt));
+            .Where(entity => entity.Id == id).Select(RestartIfErasedAsync);
         await Task.WhenAll(restarts).WaitAsync(timeout, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task RestartIfErasedAsync(RunningEntity entity)
+        {
+            if (await entity.IsErasedAsync(journal(), erasedAt).ConfigureAwait(false))
+                await entity.RestartAsync().ConfigureAwait(false);
+        }
     }
 
     private RunningEntity? Find(IActorRef? actor)
@@ -141,6 +146,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     private async Task CheckAsync(RunningEntity entity)
     {
         var gaps = await journal().GapsAsync(default, entity.Name).ConfigureAwait(false);
-        _ = entity.RestartIfOlderAsync(gaps.ErasedAt);
+        if (await entity.IsErasedAsync(journal(), gaps.ErasedAt).ConfigureAwait(false))
+            _ = entity.RestartAsync();
     }
 }

@@ -2,10 +2,11 @@ using System.Text;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Entities;
 
-/// <summary>One incarnation of a sharded persistent actor, from its recovery on.</summary>
+/// <summary>One incarnation of a persistent actor, from its recovery on.</summary>
 internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory history, DroppedWrites writes)
 {
     private readonly Lock _restarting = new();
@@ -22,13 +23,23 @@ internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory hist
 
     public EntityCalls Calls => LazyInitializer.EnsureInitialized(ref _calls, () => new EntityCalls(cell));
 
-    /// <summary>Restarts the entity, once, if it has read its id before an erase.</summary>
+    /// <summary>Whether the entity has read its id before an erase.</summary>
+    /// <param name="journal">The id's journal.</param>
     /// <param name="erasedAt">The offset of the id's last erase.</param>
-    /// <returns>The task of <see cref="EntityRestart.RunAsync"/>.</returns>
-    public Task RestartIfOlderAsync(long erasedAt)
+    public async Task<bool> IsErasedAsync(JournalClient journal, long erasedAt)
     {
-        if (history.Offset >= erasedAt) return Task.CompletedTask;
+        if (history.Offset < erasedAt) return true;
+        if (!history.HasOnlySnapshots) return false;
 
+        // The erase of an id without events leaves no mark, because its events may be in another journal.
+        var any = new FindSnapshot(Name, new SnapshotRange(From: 0, To: long.MaxValue));
+        return (await journal.QueryAsync(any, default).ConfigureAwait(false)).Header is null;
+    }
+
+    /// <summary>Restarts the entity, once.</summary>
+    /// <returns>The task of <see cref="EntityRestart.RunAsync"/>.</returns>
+    public Task RestartAsync()
+    {
         var cause = new InvalidOperationException($"The id \"{id}\" was erased, so its entity restarts.");
         lock (_restarting) return _restart ??= new EntityRestart(cell, cause, Calls, writes).RunAsync();
     }

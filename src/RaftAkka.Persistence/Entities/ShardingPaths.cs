@@ -1,5 +1,4 @@
 using Akka.Actor;
-using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.AkkaInternals;
 using AkkaSettings = Akka.Actor.Settings;
 
@@ -21,20 +20,8 @@ internal sealed class ShardingPaths(AkkaSettings settings)
 
     public bool IsEntity(ActorPath path) => path.Depth == EntityDepth && IsBelowGuardian(path);
 
-    /// <summary>
-    /// Whether an actor is an entity, or below one, as behind a <c>BackoffSupervisor</c>. The coordinator and
-    /// the stores of remembered entities have such paths, too, but are Akka's own.
-    /// </summary>
-    public bool IsWithinEntity(LocalCell actor) =>
-        actor.Self.Path.Depth >= EntityDepth && IsBelowGuardian(actor.Self.Path)
-        && actor.Props.Type.Namespace?.StartsWith("Akka.Cluster.Sharding", StringComparison.Ordinal) != true;
-
-    /// <summary>Finds an entity that runs on this node, without a message.</summary>
-    public IActorRef? FindEntity(ExtendedActorSystem system, string shardType, string entityId)
-    {
-        var sharding = ActorTree.ChildOf(ActorTree.SystemGuardianOf(system), _guardian);
-        return ActorTree.ChildrenOf(ActorTree.ChildOf(sharding, Uri.EscapeDataString(shardType)))
-            .Select(shard => ActorTree.ChildOf(shard, Uri.EscapeDataString(entityId)))
-            .FirstOrDefault(entity => entity is not null);
-    }
+    /// <summary>Whether an actor is Akka's own: a coordinator, or a store of remembered entities.</summary>
+    public bool IsOfAkka(LocalCell actor) => IsBelowGuardian(actor.Self.Path)
+        && (actor.Self.Path.Depth < EntityDepth || actor.Props.Type.Namespace
+            ?.StartsWith("Akka.Cluster.Sharding", StringComparison.Ordinal) == true);
 }

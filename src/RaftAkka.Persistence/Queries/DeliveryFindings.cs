@@ -1,4 +1,5 @@
 using RaftAkka.Hosting.Health;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 

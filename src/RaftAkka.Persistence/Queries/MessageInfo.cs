@@ -51,7 +51,7 @@ public sealed record MessageInfo
     public string Key => Stored.Key;
 
     /// <summary>The persistence id that has sent or scheduled it; null if there is none.</summary>
-    public string? Sender => Stored.Writer;
+    public string? Sender => Stored.Sender;
 
     /// <summary>The stored name of its type; empty if its serializer stores none.</summary>
     public string Type { get; }

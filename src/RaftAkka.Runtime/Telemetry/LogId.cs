@@ -116,7 +116,6 @@ internal enum LogId
     SessionLost = 803, // The client's session has expired, or another program used it.
     ClientFailed = 804, // The client met an unexpected error.
     ClientStopping = 805, // The client stops with open calls.
-    RemindersKept = 806, // An erase has kept the reminders of an entity that did not tell its id.
     WriteOfErasedState = 820, // An entity that has erased itself began a write before its restart.
 
     PeerEvicted = 840, // The link between two instances has stayed broken, and one of them is evicted.
@@ -139,7 +138,6 @@ internal enum LogId
     AggregateSnapshotProblem = 865, // An aggregate cannot save or read a snapshot, or must use an old one.
     AggregatesMismatched = 866, // An instance has another number of shards, or still has the entity's region.
     AggregateReadFailed = 867, // A load of an aggregate, or a read of its keys or messages, has failed.
-    EraseDropsMessages = 868, // An erase drops pending messages, or cannot tell whether it does.
     ShardWithoutHome = 869, // A shard of an aggregate gets no home, although all members are reachable.
     NamesCollide = 870, // An aggregate or a projection does not run, because Akka has an actor with its name.
     AggregateCallBeforeStart = 875, // A call waits for the start of the aggregates, as before app.Run.

@@ -47,19 +47,6 @@ public sealed class TestRegionTests(Notepads notepads)
     }
 
     [Fact, Needs(Need.RealTime)]
-    public async Task An_erase_starts_an_entity_to_confirm_that_the_reminders_are_those_of_its_id()
-    {
-        var entity = Recipient.Entity(Notepad.Region, "idle");
-        var writer = notepads.Sys.ActorOf(Notepad.Create("idle"));
-        await writer.Ask<string>(new Notepad.Note("idle", "old"), Patience.Limit);
-        await Reminders.ScheduleAsync(entity, "greeting", "hello", TimeSpan.FromDays(1000));
-
-        await RaftPersistence.Get(notepads.Sys).EraseAsync("notepad-idle");
-
-        Assert.Null(await Reminders.FindAsync(entity, "greeting"));
-    }
-
-    [Fact, Needs(Need.RealTime)]
     public async Task The_test_kit_follows_a_chain_of_reminders_through_time_and_entities()
     {
         var start = notepads.Kit.Now;

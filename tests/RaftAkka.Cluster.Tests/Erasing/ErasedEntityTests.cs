@@ -136,17 +136,28 @@ public sealed class ErasedEntityTests(ShardingSystem node) : IClassFixture<Shard
     }
 
     [Fact]
-    public async Task A_plain_actor_keeps_its_state_until_its_next_write_fails()
+    public async Task An_actor_outside_sharding_is_empty_when_the_erase_returns()
     {
         var plain = node.Sys.ActorOf(WordBook.Props(_id));
         await plain.Ask<string>(new Write("old"), Patience.Limit);
-        _user.Watch(plain);
 
         await RaftPersistence.Get(node.Sys).EraseAsync(_id);
 
-        Assert.Equal("old", await plain.Ask<string>(new Read(), Patience.Limit));
-        _user.Send(plain, new Write("new"));
-        _user.ExpectTerminated(plain);
+        Assert.Equal("new", await plain.Ask<string>(new Write("new"), Patience.Limit));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task An_entity_with_only_a_snapshot_loses_its_state(bool isByTool)
+    {
+        StartRegion("entity", id => WordBook.Props(id));
+        node.Sys.EventStream.Subscribe(_user, typeof(SaveSnapshotSuccess));
+        _region.Tell(new ShardingEnvelope(_id, new Remember("old")));
+        await _user.ExpectMsgAsync<SaveSnapshotSuccess>();
+
+        await (isByTool ? EraseAsToolAsync() : RaftPersistence.Get(node.Sys).EraseAsync(_id));
+
+        if (isByTool) await Within.Eventually("it is empty", () => AskAsync(new Read()), all => all == "");
+        Assert.Equal("", await AskAsync(new Read()));
     }
 
     private static Props Supervised(string id) => BackoffSupervisor.Props(Backoff.OnStop(

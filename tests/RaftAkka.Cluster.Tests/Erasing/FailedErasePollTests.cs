@@ -18,7 +18,9 @@ public sealed class FailedErasePollTests(ShardingSystem node) : IClassFixture<Sh
     public async Task A_node_repeats_a_failed_poll_and_then_restarts_the_erased_entity()
     {
         var journal = new JournalClient(new FailingOnce(RaftPersistence.Get(node.Sys).GetClient()));
-        await node.Sys.ActorOf(WordBook.Props("a")).Ask<string>(new WordBook.Write("old"), Patience.Limit);
+        var writer = node.Sys.ActorOf(WordBook.Props("a"));
+        await writer.Ask<string>(new WordBook.Write("old"), Patience.Limit);
+        await writer.GracefulStop(Patience.Limit);
 
         // The entity has another id, so that only the watch of this test takes it for "a".
         var sharding = ClusterSharding.Get(node.Sys);

@@ -24,6 +24,7 @@ internal sealed class WordBook : ReceivePersistentActor
             _words = (string)offer.Snapshot;
         });
         Command<Save>(_ => SaveSnapshot(_words));
+        Command<Remember>(remember => SaveSnapshot(_words += remember.Word));
         Command<SaveSnapshotSuccess>(Context.System.EventStream.Publish);
         Command<Read>(_ => Sender.Tell(_words));
         Command<Write>(write => Persist(write.Word, word => Sender.Tell(_words += word)));
@@ -57,6 +58,8 @@ internal sealed class WordBook : ReceivePersistentActor
     public sealed record Read;
 
     public sealed record Save;
+
+    public sealed record Remember(string Word);
 
     public sealed record Write(string Word);
 

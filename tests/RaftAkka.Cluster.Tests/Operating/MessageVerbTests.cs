@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Tests.Reporting;
 using RaftAkka.JournalTesting;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

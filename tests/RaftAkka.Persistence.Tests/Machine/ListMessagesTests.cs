@@ -134,15 +134,10 @@ public sealed class ListMessagesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_limited_role_gets_no_list_because_it_names_the_recipients_of_others()
+    public void A_limited_role_gets_no_list_because_it_names_the_recipients_of_others()
     {
         var query = new ListMessages(Name("ann"), Name("ann"), CountMax: 1);
         Assert.False(new JournalPolicy().IsWithin(query.Encode(), "ann"u8));
-
-        _journal.BeforeQuery = () => throw new NotPermittedException("The role lacks that key.");
-        var failure = await Assert.ThrowsAsync<MessagesUnlistedException>(() => NamesAsync("ann", null));
-
-        Assert.Contains("role", failure.Message);
     }
 
     private void Write(string id, IEnumerable<(string Recipient, string Key)> reminders)

@@ -167,6 +167,13 @@ public sealed class RequestBytesTests
         (new ChangeCatalog(CatalogEntry.Encode([new("n", Data) { Revision = 2, Offset = 3 }]))
             { IsImport = true, Clears = true }, "4A08 7300 00 0000010100 016E 01DD 0203"),
         (new ReadCatalog(After: N), "4A08 7400 016E 0000000000"),
+        (new EraseWithRecipients(N, ["r", "s"]) { DropsMessages = true, IsAggregate = true },
+            "4A08 7500 016E 0101000000 00 0172 0173"),
+        (new StoreAndErase(new(N, 1, 2, Data) { KnownOffset = 3, Retention = 4 }, "r"),
+            "4A08 7500 016E 0102030400 01 0172 DD"),
+        (new StoreAndErase(new StoreLargeDecision(new(N, 1, 2, Data) { Retention = 4 }, [7]), "r"),
+            "4A08 7500 016E 0102000400 02 0172 0107 01DD"),
+        (new FindRecipients(N), "4A08 7500 016E 0000000000 03"),
 
         (new ChangeMessages(MessageEdit.Encode([Beginning]), NodeTime: 1) { IgnoresLeaderClock = true },
             "4A08 7600 00 0101000000 01 0172 016B 0102 030204 0165 01 016C050607"),
@@ -187,6 +194,9 @@ public sealed class RequestBytesTests
         (new DeleteContinues(2), "010200", typeof(DeleteEvents)),
         (new RemovalContinues(2), "010200", typeof(RemoveSnapshots)),
         (new EraseContinues(HasRemovedId: true), "010001", typeof(EraseId)),
+        (new EraseContinues(HasRemovedId: true, Dropped: 2), "010201", typeof(EraseWithRecipients)),
+        (new MessagePending("r", "k", MessageObstacle.Parked), "200400 0172 016B",
+            typeof(EraseWithRecipients)),
         (new WriterConflict(1), "020100", typeof(WriteWithReminders)),
         (new IdOfAggregate(N, Highest: 2), "020201 6E", typeof(WriteEvents)),
         (new IdOfAggregate(N, Highest: 2), "020201 6E", typeof(StoreOffset)),

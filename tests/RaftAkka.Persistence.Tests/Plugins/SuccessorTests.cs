@@ -21,6 +21,7 @@ public sealed class SuccessorTests : IDisposable
     public async Task The_actors_of_an_erased_id_change_nothing_of_a_successor_at_the_same_number()
     {
         await using var application = Start(At(_folder.Path));
+        application.MissErases();
         var (writer, empty) = (application.Open("a"), application.Open("a"));
         await SendAsync(empty, new Diary.Show());
         await SendAsync(writer, "old");

@@ -1,72 +1,62 @@
-using Akka.Actor;
-using Akka.Event;
 using RaftAkka.JournalTesting;
+using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Wire;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
 namespace RaftAkka.Persistence.Tests.Tool;
 
-/// <summary>The tool can ask no entity for its id, so it cancels only what it is told.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class EraseVerbTests : Copying.Moving
 {
-    private const string Dropped =
-        "The erase of 'wallet-ann' drops 1 pending message: '$from/wallet-ann/1' to 'wallet/bob'.";
-
-    private static readonly byte[] WriteWithMessage = With(
-        DirectJournal.WriteOf("wallet-ann", 0, (1, 0, [])),
-        Due("wallet/bob", "$from/wallet-ann/1", DateTimeOffset.UnixEpoch)).Encode();
-
     [Fact]
-    public async Task An_erase_names_the_reminders_that_it_keeps_and_cancels_those_of_a_named_recipient()
+    public async Task An_erase_asks_for_the_entity_that_has_reminders_and_then_removes_them()
     {
         await using (var application = Raft())
         {
             await application.WriteAsync("user-42", "profile");
-            var reminders = "abcdefg".Select(key => Due("users/42", $"{key}", DateTimeOffset.UnixEpoch));
-            await application.Client.ExecuteAsync(Change([.. reminders]).Encode());
+            var reminder = Due("users/42", "fee", DateTimeOffset.UnixEpoch);
+            await application.Client.ExecuteAsync(Change(reminder).Encode());
         }
 
-        var tool = new JournalTool("--data", Folder["raft"]);
+        var tool = JournalTool.Patient("--data", Folder["raft"]);
         await tool.FailsAsync(2, "invalid --recipient", "erase", "user-42", "--recipient", "users/");
+        await tool.FailsAsync(1, "'users/42' has reminders", "erase", "user-42");
 
-        var (status, output, error) = await tool.RunAsync("erase", "user-42", "--json");
-        Assert.Equal((0, """{"persistenceId":"user-42","erased":true}"""), (status, output.Trim()));
-        Assert.Contains("'a', 'b', 'c', 'd', 'e' and 2 more of 'users/42'", error, StringComparison.Ordinal);
-        Assert.Contains("run 'reminders cancel users/42'", error, StringComparison.Ordinal);
-
-        // The id is gone already.
-        await tool.FailsAsync(
-            1, "Canceled 7 reminders of 'users/42'.", "erase", "user-42", "--recipient", "users/42");
+        Assert.Equal(
+            ["""{"persistenceId":"user-42","erased":true}"""],
+            await tool.LinesAsync("erase", "user-42", "--recipient", "users/42", "--json"));
         Assert.Empty(await tool.LinesAsync("reminders"));
+        Assert.Equal(["Nothing is left of the id 'user-42'."], await tool.LinesAsync("erase", "user-42"));
     }
 
     [Fact]
-    public async Task An_erase_warns_of_the_messages_that_it_drops()
+    public async Task Only_force_drops_a_message_to_an_aggregate_and_its_sent_one_survives_an_export()
     {
         await using (var application = Raft())
-            await application.Client.ExecuteAsync(WriteWithMessage);
+        {
+            var entry = CatalogValues.EntryOf("aggregate/w/0", new { IdPrefix = "w-", Region = "purse" });
+            await application.Client.ExecuteAsync(new ChangeCatalog(CatalogEntry.Encode([entry])).Encode());
+            await application.Client.ExecuteAsync(Send("w-ann", to: "purse/bob"));
+            await application.Client.ExecuteAsync(Send("w-cy", to: "purse/ann"));
+            await application.Client.ExecuteAsync(new DeleteEvents(DirectJournal.Name("w-cy"), 1).Encode());
+        }
+
         var tool = JournalTool.Patient("--data", Folder["raft"]);
+        await tool.FailsAsync(1, "'$from/w-cy/1' to 'purse/ann' has not arrived", "erase", "w-ann");
+        var (status, _, error) = await tool.RunAsync("erase", "--force", "w-ann");
+        Assert.Equal(0, status);
+        Assert.Contains("Dropped 1 pending message", error, StringComparison.Ordinal);
 
-        var (status, output, error) = await tool.RunAsync("erase", "wallet-ann");
+        var copy = JournalTool.Patient("--data", Folder["copy"]);
+        await tool.LinesAsync("export", Folder["export"]);
+        await copy.LinesAsync("import", Folder["export"]);
 
-        Assert.Equal((0, "Erased 'wallet-ann'. Run 'purge' to clear the disks.\n"), (status, output));
-        Assert.Contains($"warning: {Dropped}", error, StringComparison.Ordinal);
-        Assert.Empty(await tool.LinesAsync("reminders"));
+        Assert.Matches("purse/bob.*w-ann", Assert.Single(await copy.LinesAsync("messages", "list")));
+        Assert.Equal(["w-cy"], await copy.LinesAsync("ids"));
     }
 
-    [Fact]
-    public async Task An_application_without_the_class_of_the_sender_logs_the_same_warning()
-    {
-        await using var application = DiaryApplication.Start(
-            DiaryApplication.At(Folder["raft"]), more: "akka.loglevel = WARNING");
-        await application.Client.ExecuteAsync(WriteWithMessage);
-        using var log = Inbox.Create(application.System);
-        application.System.EventStream.Subscribe(log.Receiver, typeof(Warning));
-
-        Assert.True(await RaftPersistence.Get(application.System).EraseAsync("wallet-ann"));
-
-        Assert.NotNull(log.ReceiveWhere(
-            one => $"{((Warning)one).Message}".Contains(Dropped, StringComparison.Ordinal), Patience.Limit));
-    }
+    private static byte[] Send(string id, string to) =>
+        With(DirectJournal.WriteOf(id, 0, (1, 0, [])), Due(to, $"$from/{id}/1", DateTimeOffset.UnixEpoch))
+            .Encode();
 }

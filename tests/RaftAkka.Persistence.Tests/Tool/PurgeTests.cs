@@ -135,6 +135,7 @@ public sealed class PurgeTests : IDisposable
     public async Task An_actor_that_outlives_an_erase_writes_nothing_back_and_a_new_one_starts_empty()
     {
         await using var application = Start(At(_folder["n1"]));
+        application.MissErases();
         await application.WriteAsync("a", "one", "two", "three");
         var (old, older) = (application.Open("a"), application.Open("a"));
         await Task.WhenAll(SendAsync(old, new Diary.Show()), SendAsync(older, new Diary.Show()));

@@ -128,7 +128,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         {
             // A request past its deadline gets no outcome here, because a later attempt may still join it.
             var now = services.Scheduler.Now;
-            if (batch.Count > 0 && now - start > decidingMax) break;
+            if (batch.Erases || (batch.Count > 0 && now - start > decidingMax)) break;
             if (known.Has(work) || (work as WaitingRequest)?.Deadline <= now) continue;
             if (work is PendingMessage message && batch.Excludes(message)) continue;
 

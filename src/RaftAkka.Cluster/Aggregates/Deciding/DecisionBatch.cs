@@ -1,6 +1,7 @@
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
@@ -21,6 +22,9 @@ internal sealed class DecisionBatch(CommittedState before)
     public bool NeedsWrite => _bytes > 0;
 
     public bool HasFailures { get; private set; }
+
+    /// <summary>Whether the last decision erases the aggregate, so that no other may follow it.</summary>
+    public bool Erases => _all is [.., { Proposal.Erases: not null }];
 
     public IEnumerable<Work> Works => _all.Select(one => one.Work);
 
@@ -58,9 +62,9 @@ internal sealed class DecisionBatch(CommittedState before)
             Retention = retention.Ticks,
             Floor = before.Numbering.Floor > before.Highest ? before.Numbering.Floor : 0,
         };
-        if (_repeated is not null) return new StoreLargeDecision(write, _repeated);
-
-        return _hasHeaders ? new StoreDecisionsWithHeaders(write) : write;
+        if (_repeated is not null) write = new StoreLargeDecision(write, _repeated);
+        else if (_hasHeaders) write = new StoreDecisionsWithHeaders(write);
+        return Erases ? new StoreAndErase(write, _all[^1].Proposal.Erases!) : write;
     }
 
     /// <summary>

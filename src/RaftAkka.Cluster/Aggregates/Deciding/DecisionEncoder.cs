@@ -22,6 +22,9 @@ internal record Proposal(Outcome Outcome, CommittedState After)
     public byte[] Bytes { get; init; } = [];
 
     public IReadOnlyList<ReminderChange> Changes { get; init; } = [];
+
+    /// <summary>The aggregate's recipient, if the handler erases it; otherwise null.</summary>
+    public string? Erases { get; init; }
 }
 
 /// <summary>One whose events or messages have headers, so that it prevents a downgrade.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
@@ -11,7 +12,7 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>One run of the application's code: its constructor, a handler, and <c>Apply</c>.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and handlers may outlast it.")]
-internal sealed class HandlerRun(string id, Work work, EngineServices services) : IHandlerInput
+internal sealed class HandlerRun(string id, Work work, EngineServices services) : IHandlerInput, IOwnHandler
 {
     private static readonly AsyncLocal<HandlerRun?> Current = new();
 
@@ -19,8 +20,12 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     private readonly CancellationTokenSource _limit = new();
     private long _erases;
     private volatile Spans? _span;
-    private volatile bool _hasEnded;
-    private volatile bool _hasErasedSender;
+
+    // A handler need not await its erase, so a lock guards these.
+    private readonly Lock _ending = new();
+    private bool _hasEnded;
+    private bool _erases;
+    private Func<Task>? _earlierErase;
 
     public Work Work => work;
 
@@ -30,18 +35,13 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     public string Subject => $"The handler of {work.Name} at the {services.Type.Describe(id)}";
 
-    /// <summary>The name under which its aggregate gets messages.</summary>
-    public string Recipient => services.Type.RecipientOf(id).ToString();
-
-    public bool HasUsedHalfItsTime => 2 * Duration >= services.Type.Options.HandlerTimeout;
+    public StoredReminder? Message => (work as PendingMessage)?.Stored;
 
     private InstanceServices Instance => services.Instance;
 
-    /// <summary>
-    /// The running handler of a command or message that has called this; null if there is none.
-    /// </summary>
-    public static HandlerRun? FindCurrent(InstanceServices instance) =>
-        Current.Value is { _hasEnded: false } run && ReferenceEquals(run.Instance, instance) ? run : null;
+    /// <summary>The handler of a command or message that has called this, if it is that id's.</summary>
+    public static HandlerRun? FindCurrent(EngineServices ofClass, string ofId) =>
+        Current.Value is { } run && run.IsOf(ofClass, ofId) ? run : null;
 
     /// <summary>Never throws. Nothing is stored yet, and the state that it got is unchanged.</summary>
     public async ValueTask<Proposal> RunAsync(CommittedState state)
@@ -58,28 +58,33 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
             var context = MakeContext(state.Highest);
             var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
                 .ConfigureAwait(false);
-            if (_hasErasedSender && steps is not []) WarnOfLostDecision();
+            End();
             var proposal = new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
                 .Encode(work, steps, state, span?.Context ?? default);
+            if (_earlierErase is not null) await EraseBeforeLevel7Async(steps).ConfigureAwait(false);
+            else if (_erases) proposal = proposal with { Erases = services.Type.RecipientOf(id).ToString() };
             (work as PendingMessage)?.OnDecided();
             return proposal;
         }
         catch (Exception e)
         {
             if (e is not RetryAfterException || work is not PendingMessage) span?.Fail(e);
-            if (_hasErasedSender) WarnOfLostDecision();
             return new Proposal(FailureOf(e, input), state);
         }
         finally
         {
-            _hasEnded = true;
+            End();
         }
     }
 
-    /// <summary>
-    /// Call it if the handler erases the sender of its message, which removes that message.
-    /// </summary>
-    public void OnSenderErased() => _hasErasedSender = true;
+    public bool TryDeferErase(Func<Task>? earlierErase)
+    {
+        lock (_ending)
+        {
+            if (!_hasEnded) (_erases, _earlierErase) = (true, earlierErase);
+            return !_hasEnded;
+        }
+    }
 
     public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), _erases);
 
@@ -117,7 +122,6 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
             _span?.Abandon(reason);   // Listeners must not run under the shard's lock.
             Cancel();
         });
-        if (_hasErasedSender) WarnOfLostDecision();
         services.Warnings.Add(LogId.AggregateHandlerHangs, reason + Spans.Mention(work.Trace));
         return new Failed(AggregateFailure.Faulted, reason);
     }
@@ -135,11 +139,19 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         };
     }
 
-    private void WarnOfLostDecision() => services.Warnings.Add(
-        LogId.EraseDropsMessages,
-        $"{Subject} has called the erase of its message's sender. A successful erase removes that message, "
-        + "so the handler's decision is then not stored, and a failed run is not repeated. Let the handler "
-        + "send a message to its own aggregate, and erase in the handler of that message.");
+    private bool IsOf(EngineServices ofClass, string ofId) => ofClass == services && ofId == id;
+
+    private void End()
+    {
+        lock (_ending) _hasEnded = true;
+    }
+
+    // That erase is a command of its own. It outdates this decision, whose messages would be lost.
+    private Task EraseBeforeLevel7Async(List<Step> steps) => !steps.Exists(step => step is SendStep)
+        ? _earlierErase!()
+        : throw new InvalidOperationException(
+            "It erases its own aggregate and sends messages, which needs the journal's feature level 7. "
+            + "Nothing is erased. Let the journal adopt that level.");
 
     private Outcome FailureOf(Exception cause, object? input)
     {

@@ -1,6 +1,8 @@
 using System.Text;
 using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 
@@ -94,7 +96,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         try
         {
             var reply = await services.Journal.SendAsync(write, actor: null, default).ConfigureAwait(false);
-            if (reply is Done) _current = services.Snapshots.SaveIfDue(id, after);
+            if (reply is Done && write is StoreAndErase) await FinishEraseAsync().ConfigureAwait(false);
+            else if (reply is Done) _current = services.Snapshots.SaveIfDue(id, after);
             if (reply is WriterConflict or HistoryChanged) Outdate();
             return reply;
         }
@@ -102,6 +105,14 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         {
             EndChange();
         }
+    }
+
+    // The id is gone, so a failure here must not fail the decision. The next erase or purge does the rest.
+    private async Task FinishEraseAsync()
+    {
+        (_current, _outdated) = (null, null);
+        await services.Journal.FinishErasesAsync(Name, default)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private Task<CommittedState> LoadAsync()

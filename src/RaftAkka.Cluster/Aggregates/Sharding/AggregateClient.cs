@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Calling;
-using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
@@ -69,23 +68,22 @@ internal sealed class AggregateClient<TAggregate>(AggregateHost host, TimeSpan t
         {
             type.RequireId(id);
             await region.Caller.CountAsync(subject, () => RaftPersistence.Get(region.System)
-                    .EraseAsync(type.PersistenceIdOf(id), type.RecipientOf(id), plugin, cancellationToken))
-                .ConfigureAwait(false);
+                .EraseAsync(type.PersistenceIdOf(id), plugin, cancellationToken)).ConfigureAwait(false);
         }
-        catch (Exception e)
-            when (e.InnerException is MessagesPendingException || ReleaseRefusedException.HasCaused(e))
+        catch (Exception e) when (e is not OutcomeUnknownException
+            && (e.InnerException is EraseRefusedException || ReleaseRefusedException.HasCaused(e)))
         {
             throw new AggregateCallException(AggregateFailure.Unavailable, e.Message);
         }
         catch (Exception e) when (e is ArgumentException or RaftClientException)
         {
-            var failure = e switch
+            var (failure, result) = e switch
             {
-                ArgumentException => AggregateFailure.Invalid,
-                NotPermittedException => AggregateFailure.Faulted,
-                _ => AggregateFailure.OutcomeUnknown,
+                ArgumentException => (AggregateFailure.Invalid, "was refused"),
+                OutcomeUnknownException => (AggregateFailure.OutcomeUnknown, "has an unknown outcome"),
+                NotPermittedException => (AggregateFailure.Faulted, "has removed nothing"),
+                _ => (AggregateFailure.Unavailable, "has removed nothing"),
             };
-            var result = failure == AggregateFailure.Invalid ? "was refused" : "is not finished";
             throw new AggregateCallException(failure, $"{subject} {result}. {Outcome.ReasonOf(e)}");
         }
     }

@@ -44,12 +44,8 @@ internal sealed class AggregateRegion : IAggregateAccess, IShardRoute
 
         // Without a region, the delivery stays paused. Other classes can still store messages to this one.
         reminders.Recipients.Add(delivery, region.Collision is null ? region.Actor : instance.Replies);
-        JournalConnection.Of(System, reminders.Settings.Journal).Aggregates.Add(
-            services.Type.Naming with
-            {
-                NewEraseWait = id =>
-                    new EraseWait(id, services, reminders.Store, reminders.Recipients.FindDelivery),
-            });
+        JournalConnection.Of(System, reminders.Settings.Journal).AggregateErases
+            .Add(new AggregateErase(services, reminders.Store).OptionsOf);
         services.Metrics.ObserveLive(() => Shards.Sum(shard => shard.Count) + (Caller.Local?.Count ?? 0));
     }
 

@@ -34,11 +34,8 @@ internal sealed class RemoteRegion : IAggregateAccess, ICallRouter
         Caller = new AggregateCaller(services, calls, this);
 
         var reminders = RaftReminders.Get(system);
-        JournalConnection.Of(system, reminders.Settings.Journal).Aggregates.Add(services.Type.Naming with
-        {
-            NewEraseWait = id =>
-                new EraseWait(id, services, reminders.Store, deliveryOf: _ => null) { IsOfClient = true },
-        });
+        JournalConnection.Of(system, reminders.Settings.Journal).AggregateErases
+            .Add(new AggregateErase(services, reminders.Store).OptionsOf);
     }
 
     public ActorSystem System { get; }

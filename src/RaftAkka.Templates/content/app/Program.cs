@@ -39,16 +39,8 @@ builder.Services.AddAkka("shop", akka => akka
         if (options.DataDirectory is "") throw Mistake("RaftCluster:DataDirectory is missing.");
     }));
 
-builder.Services.AddAggregate<Order>(Order.Name, options =>
-{
-    options.Region = "orders";
-    options.FailEraseIfMessagesPending = true;   // Otherwise an erase drops a message that keeps failing.
-});
-builder.Services.AddAggregate<Customer>(Customer.Name, options =>
-{
-    options.Region = "customers";
-    options.FailEraseIfMessagesPending = true;
-});
+builder.Services.AddAggregate<Order>(Order.Name, options => options.Region = "orders");
+builder.Services.AddAggregate<Customer>(Customer.Name, options => options.Region = "customers");
 builder.Services.AddSingleton<IMailer, Mailer>();
 
 builder.Services.AddView<OrderList, OrderListHandler>(

@@ -3,6 +3,7 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.TestKit;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
@@ -185,9 +186,10 @@ internal sealed class Bank : IBankNetwork, IBankServices
         Judge.OnEraseBegun(id);
         try
         {
-            Judge.OnEraseEnded(id, await instance.EraseAsync(id));
+            await instance.EraseAsync(id);
+            Judge.OnEraseEnded(id, null);
         }
-        catch (CommandNotAppliedException e) when (e.InnerException is MessagesPendingException)
+        catch (CommandNotAppliedException e) when (e.InnerException is EraseRefusedException)
         {
             Judge.OnEraseRefused(id);
         }

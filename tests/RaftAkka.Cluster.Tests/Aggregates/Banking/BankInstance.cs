@@ -18,7 +18,6 @@ public enum DeliveryBug
 {
     None,
     UsesReminderBrake,
-    ErasesAtOnce,
     UsesSendersClock,
     HasNoLimit,
 }
@@ -104,19 +103,11 @@ internal sealed class BankInstance : IShardRoute, IDisposable
             .CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
 
     /// <summary>Erases as <c>RaftPersistence</c> does.</summary>
-    /// <returns>The text that names the dropped messages; null if it drops none.</returns>
-    public async Task<string?> EraseAsync(string id)
+    public async Task<bool> EraseAsync(string id)
     {
-        var name = Encoding.UTF8.GetBytes($"account-{id}");
-        var naming = new AggregateNaming("account-", "account")
-        {
-            NewEraseWait = _bug == DeliveryBug.ErasesAtOnce
-                ? null
-                : erased => new EraseWait(erased, Services, _store, _ => _delivery),
-        };
-        var reminders = new ErasedReminders(Services.Journal, name) { Aggregates = [naming] };
-        await Services.Journal.EraseAsync(name, default, reminders);
-        return reminders.Dropped.Warning;
+        var options = new AggregateErase(Services, _store).OptionsOf($"account-{id}");
+        return await Services.Journal.EraseAsync(Encoding.UTF8.GetBytes($"account-{id}"), default, options)
+            is { HasRemovedId: true };
     }
 
     /// <summary>Ends like its process, which does not tell the journal that its runs have ended.</summary>

@@ -44,7 +44,6 @@ public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
     [Theory]
     [InlineData(DeliveryBug.HasNoLimit, BankJudge.KeepsPace)]
     [InlineData(DeliveryBug.UsesReminderBrake, BankJudge.IsOnTime)]
-    [InlineData(DeliveryBug.ErasesAtOnce, BankJudge.MoneyAddsUp)]
     [InlineData(DeliveryBug.UsesSendersClock, BankJudge.IsOnTime)]
     public void The_judge_finds_a_planted_bug(DeliveryBug bug, string promise)
     {

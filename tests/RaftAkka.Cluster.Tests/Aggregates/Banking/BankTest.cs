@@ -188,6 +188,17 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
         DirectJournal.ListAsync(Journal.Client.ListRemindersAsync(
             DirectJournal.Name($"account/{recipient}"), long.MaxValue, default)));
 
+    /// <returns>The seconds that it has taken.</returns>
+    private protected double Erase(string id)
+    {
+        var (home, start) = (Home, Now);
+        End(() => home.EraseAsync(id));
+        return (Now - start).TotalSeconds;
+    }
+
+    private protected long EventsOf(string id) => End(() => Journal.Client.ReadAsync(
+        Source.Id, DirectJournal.Name($"account-{id}"), 0, 0, default)).Head;
+
     private BankInstance NewInstance(double skewSeconds) => new(
         new BankSetup(Shared, this, this, Options, ReminderSettings.Read(Config.Empty)), this,
         new SkewedClock(_clock) { Skew = TimeSpan.FromSeconds(skewSeconds) }, new Random(_lives++));

@@ -118,18 +118,19 @@ public sealed class FailureTests : BankTest
     }
 
     [Theory]
-    [InlineData("ann"), InlineData("bob")]
-    public void An_erase_of_the_sender_or_the_recipient_removes_the_stored_error(string erased)
+    [InlineData("ann", 1), InlineData("bob", 0)]
+    public void An_erase_of_the_sender_or_the_recipient_removes_the_stored_error(string erased, int left)
     {
+        Options.FailEraseIfMessagesPending = false;
         Check = _ => Fail();
         Pay("ann", ["bob"], isChecked: true);
         Pass(seconds: 1);
-        Assert.Contains('M', Journal.KindsOfKeys());
+        Assert.NotNull(Assert.Single(List()).LastError);
 
-        End(() => Home.EraseAsync(erased));
+        Erase(erased);
 
-        Assert.Empty(List());
-        Assert.DoesNotMatch("[MR]", Journal.KindsOfKeys());
+        Assert.Equal(left, List().Count);
+        Assert.All(List(), message => Assert.Null(message.LastError));
     }
 
     [Theory]

@@ -15,7 +15,7 @@ internal sealed record GetDelivered : IQuery<ImmutableList<string>>;
 /// <summary>Its handler throws in so many attempts.</summary>
 internal sealed record Packet(string Content, int Failures = 0)
 {
-    /// <summary>Whether its handler erases its own aggregate.</summary>
+    /// <summary>Whether its handler erases its own aggregate, and sends its shelf to the heir.</summary>
     public bool Erases { get; init; }
 }
 
@@ -51,12 +51,15 @@ internal sealed class Courier : Aggregate<Shelf>
             (changes, packet) => changes.Send(Recipient.Entity(dispatch.Region, dispatch.To), packet)));
         Handle<DeliverIn>((_, order) => ScheduleReminder("later", new Packet("later"), order.Delay));
         HandleQuery<GetDelivered, ImmutableList<string>>((shelf, _) => shelf.Contents);
-        HandleMessageAsync<Packet>(async (_, packet, context) =>
+        HandleMessageAsync<Packet>(async (shelf, packet, context) =>
         {
             await depot.Opened;
             depot.Run(packet);
-            if (packet.Erases) await couriers.EraseAsync(context.Id);
-            return Store(new Delivered($"{packet.Content} {context.Attempt}"));
+            var delivery = Store(new Delivered($"{packet.Content} {context.Attempt}"));
+            if (!packet.Erases) return delivery;
+
+            await couriers.EraseAsync(context.Id);
+            return delivery.Send<Courier>("heir", new Packet(string.Concat(shelf.Contents)));
         });
     }
 

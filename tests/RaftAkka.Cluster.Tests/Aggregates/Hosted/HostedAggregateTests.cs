@@ -46,10 +46,10 @@ public sealed class HostedAggregateTests : IDisposable
 
     [Theory]
     [InlineData("course", "course-"), InlineData("courses", "course-"), InlineData("classes", "c:")]
-    public async Task An_erase_by_persistence_id_cancels_what_others_have_sent(string region, string prefix)
+    public async Task A_forced_erase_by_persistence_id_drops_what_others_sent(string region, string prefix)
     {
-        await using var application =
-            await StartAsync(options => (options.Region, options.IdPrefix) = (region, prefix));
+        await using var application = await StartAsync(options =>
+            (options.Region, options.IdPrefix, options.FailEraseIfMessagesPending) = (region, prefix, false));
         var (courses, reminders) = (application.ClientOf<Course>(), RaftReminders.Get(application.System));
         foreach (var id in (string[])["hot-yoga", "judo"])
         {

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -9,6 +7,8 @@ using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Mending;
 using RaftAkka.Persistence.Reminders;
@@ -132,73 +132,55 @@ public sealed class HostedMessageTests : IDisposable
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public async Task An_erase_returns_when_the_messages_of_its_id_have_arrived(bool isByPersistenceId)
+    public async Task The_messages_of_an_erased_id_arrive_in_their_order(bool isByPersistenceId)
     {
         await using var application = await StartAsync();
         var (couriers, opening) = (application.ClientOf<Courier>(), new TaskCompletionSource());
         _depot.Opened = opening.Task;
         await couriers.ExecuteAsync("ann", To("bob", new("tea"), new("jam")));
 
-        var erase = isByPersistenceId
+        await (isByPersistenceId
             ? RaftPersistence.Get(application.System).EraseAsync("courier-ann")
-            : couriers.EraseAsync("ann");
-        Assert.Equal(["sent"], await couriers.QueryAsync("ann", new GetDelivered()));
+            : couriers.EraseAsync("ann"));
+        Assert.Empty(await couriers.QueryAsync("ann", new GetDelivered()));
         opening.SetResult();
-        await erase;
+        await application.Kit.RunRemindersAsync();
 
         Assert.Equal(["tea 1", "jam 1"], await couriers.QueryAsync("bob", new GetDelivered()));
-        Assert.Empty(await couriers.QueryAsync("ann", new GetDelivered()));
     }
 
     [Fact]
-    public async Task An_erase_logs_an_error_with_the_recipient_and_key_of_what_it_drops()
+    public async Task Behind_a_failing_message_each_way_of_erasing_fails_and_removes_nothing()
     {
         AggregateOptions options = null!;
         await using var application = await StartAsync(own => options = own);
-        var (couriers, errors) = (application.ClientOf<Courier>(), new ConcurrentQueue<string>());
-        application.System.EventStream.Subscribe(
-            application.System.ActorOf(Props.Create<ErrorListener>(errors)), typeof(Error));
-        await couriers.ExecuteAsync("ann", To("bob", new Packet("secret", Always)));
-        options.CallTimeout = Soon;
-
-        await couriers.EraseAsync("ann");
-
-        await Within.Eventually("the error is logged", () => !errors.IsEmpty);
-        Assert.Equal(
-            "The erase of 'courier-ann' drops 1 pending message: "
-            + "'$from/courier-ann/r0000000000000001.0000' to 'courier/bob'.",
-            Assert.Single(errors));
-    }
-
-    [Fact]
-    public async Task With_the_option_both_calls_fail_and_remove_nothing()
-    {
-        AggregateOptions options = null!;
-        await using var application =
-            await StartAsync(own => (options = own).FailEraseIfMessagesPending = true);
         var couriers = application.ClientOf<Courier>();
-        await couriers.ExecuteAsync("ann", To("bob", new Packet("tea", Always)));
+        await couriers.ExecuteAsync("ann", To("ann", new Packet("tea", Always)));
         options.CallTimeout = Soon;
+        var withoutClass = JournalConnection.Of(application.System, RaftPersistence.JournalPluginId).Client;
 
         var ofClient = await Assert.ThrowsAsync<AggregateCallException>(() => couriers.EraseAsync("ann"));
         var ofId = await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => RaftPersistence.Get(application.System).EraseAsync("courier-ann"));
+        var ofTool = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => withoutClass.EraseAsync([.. "courier-ann"u8], default));
 
-        Assert.Equal((AggregateFailure.Unavailable, ofId.Message), (ofClient.Failure, ofClient.Message));
+        Assert.Equal(AggregateFailure.Unavailable, ofClient.Failure);
+        Assert.All<Exception>([ofClient, ofId, ofTool], e => Assert.Matches("to 'courier/ann'", e.Message));
         Assert.Equal([new Delivered("sent")], await application.EventsAsync("courier-ann"));
     }
 
     [Fact]
-    public async Task A_handler_erases_its_own_aggregate_without_waiting_for_its_message()
+    public async Task A_handler_erases_its_own_aggregate_and_the_message_of_that_decision_arrives()
     {
-        await using var application = await StartAsync(options => options.FailEraseIfMessagesPending = true);
+        await using var application = await StartAsync();
         var couriers = application.ClientOf<Courier>();
 
         await couriers.ExecuteAsync("ann", To("ann", new Packet("tea") { Erases = true }));
         await application.Kit.RunRemindersAsync();
 
-        await Within.Eventually(
-            "it is erased", () => couriers.QueryAsync("ann", new GetDelivered()), shelf => shelf.IsEmpty);
+        Assert.Empty(await couriers.QueryAsync("ann", new GetDelivered()));
+        Assert.Equal(["sent 1"], await couriers.QueryAsync("heir", new GetDelivered()));
         Assert.Equal(1, _depot.RunsOf("tea"));
     }
 
@@ -257,13 +239,4 @@ public sealed class HostedMessageTests : IDisposable
             akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
             if (mend is not null) akka.WithEventMender(mend);
         });
-
-    private sealed class ErrorListener(ConcurrentQueue<string> errors) : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if (message is Error { LogClass: var source } error && source == typeof(RaftPersistence))
-                errors.Enqueue($"{error.Message}");
-        }
-    }
 }

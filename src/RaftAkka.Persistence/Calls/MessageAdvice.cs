@@ -4,7 +4,7 @@ using System.Text;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence.Reminders;
 
-namespace RaftAkka.Persistence.Queries;
+namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// Writes commands of the verb <c>messages</c> that an operator can paste into bash or zsh. Ids and keys come

@@ -1,0 +1,42 @@
+using System.Text;
+using System.Text.Json;
+using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Erasing;
+
+/// <summary>
+/// Answers <see cref="FindRecipients"/> from the catalog's entries of aggregates. The servers do that,
+/// because a role that is limited to some ids may not read the catalog.
+/// </summary>
+internal static class AggregateRecipients
+{
+    public static List<string>? Find(FindRecipients query, IStateReader view)
+    {
+        if (!Counters.Read(view).HasCatalog) return null;
+
+        // A class may have had several regions. A region belongs to the class that has taken it last.
+        var id = Encoding.UTF8.GetString(query.Id.Span);
+        var owners = CatalogTable.ReadUnder("aggregate/"u8, view)
+            .OrderByDescending(entry => entry.Revision).Select(NamesIn)
+            .DistinctBy(names => names.Region)
+            .Where(names => id.Length > names.Prefix.Length
+                && id.StartsWith(names.Prefix, StringComparison.Ordinal))
+            .GroupBy(names => names.Prefix.Length).MaxBy(alike => alike.Key);
+        return [.. owners?.Select(names => $"{names.Region}/{id[names.Prefix.Length..]}") ?? []];
+    }
+
+    private static (string Prefix, string Region) NamesIn(CatalogEntry entry)
+    {
+        try
+        {
+            var value = JsonElement.Parse(entry.Value.Span);
+            return (value.GetProperty("IdPrefix").ToString(), value.GetProperty("Region").ToString());
+        }
+        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            throw new InvalidDataException($"the catalog's entry {entry.Name} names no aggregate", e);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>What the caller of an erase knows about the id, and how long it waits.</summary>
+internal sealed record EraseOptions
+{
+    /// <summary>The id's recipient, if this process has added its class of aggregates.</summary>
+    public string? Aggregate { get; init; }
+
+    public NamedRecipient? Named { get; init; }
+
+    /// <summary>Whether the erase drops the pending messages to the id, and does not wait for them.</summary>
+    public bool DropsMessages { get; init; }
+
+    /// <summary>How long the erase is repeated while a message is pending.</summary>
+    public TimeSpan Timeout { get; init; }
+
+    /// <summary>Null unless a handler of the id's own aggregate has called the erase.</summary>
+    public IOwnHandler? Handler { get; init; }
+
+    // The simulator replaces these two.
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = Task.Delay;
+}
+
+/// <summary>A running handler that erases its own aggregate.</summary>
+internal interface IOwnHandler
+{
+    /// <summary>The message that it handles; null for a command.</summary>
+    StoredReminder? Message { get; }
+
+    /// <summary>Lets the erase take effect with the handler's decision.</summary>
+    /// <param name="earlierErase">Erases the id before feature level 7; null from then on.</param>
+    /// <returns>False if the handler has returned already.</returns>
+    bool TryDeferErase(Func<Task>? earlierErase);
+}

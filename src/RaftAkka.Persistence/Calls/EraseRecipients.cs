@@ -1,0 +1,73 @@
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>Finds the names under which an id gets messages and reminders, for its erase.</summary>
+internal static class EraseRecipients
+{
+    /// <returns>Those of the aggregate that has the id; null before feature level 7.</returns>
+    public static async Task<List<string>?> ReadCatalogAsync(
+        JournalClient client, byte[] id, CancellationToken token)
+    {
+        try
+        {
+            return await client.QueryAsync(new FindRecipients(id), token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is QueryFailedException { IsFinal: true } or NotPermittedException)
+        {
+            // A leader of 0.8.0 lacks the query, and so permits it to no limited role. If the role lacks the
+            // id, the next call fails, too.
+            return null;
+        }
+    }
+
+    /// <exception cref="CommandNotAppliedException">The caller has to name the recipient.</exception>
+    public static async Task<List<string>> FindAsync(
+        JournalClient client, byte[] id, List<string>? listed, EraseOptions options, CancellationToken token)
+    {
+        // The catalog also remembers classes that are gone, so this process knows better.
+        List<string> all = options.Aggregate is { } own ? [own] : [.. listed ?? []];
+        if (all is [])
+        {
+            var text = Encoding.UTF8.GetString(id);
+            var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
+            var exists = status.Highest > 0 || status.Revision > 0 || status.HasOnlySnapshots;
+            if (exists && options.Named is null)
+                foreach (var entity in EntityRecipient.CandidatesFor(text))
+                    await RequireNoRemindersAsync(client, id, $"{entity}", token).ConfigureAwait(false);
+
+            // Otherwise an actor may only share its name with a mistyped id.
+            if (exists || status.Gaps.ErasedAt > 0) all.Add(text);
+        }
+
+        if (options.Named is { } named && named.Journal == client) all.Add(named.Name);
+        return [.. all.Distinct().Where(IsShortEnough)];
+    }
+
+    private static bool IsShortEnough(string recipient) =>
+        Encoding.UTF8.GetByteCount(recipient) <= JournalLimits.ReminderNameBytesMax;
+
+    // The id's own reminders go with it, whoever gets them.
+    private static async Task RequireNoRemindersAsync(
+        JournalClient client, byte[] id, string entity, CancellationToken token)
+    {
+        if (!IsShortEnough(entity)) return;
+
+        var text = Encoding.UTF8.GetString(id);
+        var all = client.ListRemindersAsync(new StoredReminder(entity, Key: "").Name(), long.MaxValue, token);
+        try
+        {
+            if (await all.AnyAsync(one => one.Sender != text, token).ConfigureAwait(false))
+                throw EraseRefusals.OfUnnamedRecipient(id, entity);
+        }
+        catch (NotPermittedException)
+        {
+            // A role that is limited to some names may still erase its ids.
+        }
+    }
+}
