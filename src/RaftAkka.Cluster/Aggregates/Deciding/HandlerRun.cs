@@ -18,7 +18,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     private readonly TimeSpan _start = services.Scheduler.Now;
     private readonly CancellationTokenSource _limit = new();
-    private long _erases;
+    private long _earlierLives;
     private volatile Spans? _span;
 
     // A handler need not await its erase, so a lock guards these.
@@ -47,7 +47,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     public async ValueTask<Proposal> RunAsync(CommittedState state)
     {
         RecordWait();
-        _erases = state.Erases;
+        _earlierLives = state.Erases;
         using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
         if (work.Kind != InputKind.Query) Current.Value = this;
@@ -86,7 +86,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         }
     }
 
-    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), _erases);
+    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), _earlierLives);
 
     public EventHeaders ReadHeaders() => HeaderCodec.Decode(work.Headers);
 
