@@ -97,7 +97,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         if (token.IsCancellationRequested) throw failures.OfCancellation(mayCount: false, token);
 
         var (body, fingerprint) = Encode(kind, id, input, key, failures);
-        if (kind == InputKind.Command && HandlerRun.FindCurrent(services, id) is not null)
+        if (kind == InputKind.Command && HandlerRun.FindCurrent(services, id) is { HasEnded: false })
             throw failures.Of(
                 AggregateFailure.Invalid,
                 "It comes from a handler of that aggregate, so each would wait for the other. Let the "

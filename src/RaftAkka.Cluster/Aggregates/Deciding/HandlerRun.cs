@@ -37,6 +37,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     public StoredReminder? Message => (work as PendingMessage)?.Stored;
 
+    /// <summary>Work that its handler has started may outlast it.</summary>
+    public bool HasEnded => Volatile.Read(ref _hasEnded);
+
     private InstanceServices Instance => services.Instance;
 
     /// <summary>The handler of a command or message that has called this, if it is that id's.</summary>

@@ -115,6 +115,20 @@ public sealed class CallFailureTests : CartTest
     }
 
     [Fact]
+    public void Work_that_outlasts_its_handler_may_send_a_command_to_that_aggregate()
+    {
+        Start<PayingCart>();
+        Caller = NewCaller(Services, mayHost: () => false);
+        ExecutionContext? ofHandler = null;
+        Provider.Block = () => ofHandler = ExecutionContext.Capture();
+        End(Send(new Weigh("tea")));
+
+        ExecutionContext.Run(ofHandler!, _ => End(Send(new Add("jam"))), state: null);
+
+        Assert.Equal(["tea", "jam"], ItemsOf());
+    }
+
+    [Fact]
     public void A_handler_that_hangs_is_told_of_a_deadlock_and_of_its_own_calls()
     {
         Start<PayingCart>();
