@@ -164,7 +164,7 @@ public sealed class RaftReminders : IExtension
         Recipient recipient, CancellationToken cancellationToken = default) =>
         Store.ListAsync(Named(recipient, ""), long.MaxValue, cancellationToken);
 
-    internal ValueTask<Reminder?> FindFirstAsync(
+    private ValueTask<Reminder?> FindFirstAsync(
         Recipient recipient, string keyPrefix, CancellationToken token) =>
         Store.ListAsync(Named(recipient, keyPrefix), 1, token).FirstOrDefaultAsync(token);
 

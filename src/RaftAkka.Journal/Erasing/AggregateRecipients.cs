@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
 
@@ -24,7 +25,11 @@ internal static class AggregateRecipients
             .Where(names => id.Length > names.Prefix.Length
                 && id.StartsWith(names.Prefix, StringComparison.Ordinal))
             .GroupBy(names => names.Prefix.Length).MaxBy(alike => alike.Key);
-        return [.. owners?.Select(names => $"{names.Region}/{id[names.Prefix.Length..]}") ?? []];
+
+        // A limited role need not cover an earlier region that is out of use.
+        var used = owners?.Where((names, at) =>
+            at == 0 || ReminderTable.FindQueue(view, $"{names.Region}/") is { Count: > 0 });
+        return [.. used?.Select(names => $"{names.Region}/{id[names.Prefix.Length..]}") ?? []];
     }
 
     private static (string Prefix, string Region) NamesIn(CatalogEntry entry)

@@ -30,8 +30,9 @@ internal static class EraseRecipients
     public static async Task<List<string>> FindAsync(
         JournalClient client, byte[] id, List<string>? listed, EraseOptions options, CancellationToken token)
     {
-        // The catalog also remembers classes that are gone, so this process knows better.
-        List<string> all = options.Aggregate is { } own ? [own] : [.. listed ?? []];
+        // An application with a limited role has no entry in the catalog.
+        List<string> all = [.. listed ?? []];
+        if (options.Aggregate is { } own) all.Add(own);
         if (all is [])
         {
             var text = Encoding.UTF8.GetString(id);

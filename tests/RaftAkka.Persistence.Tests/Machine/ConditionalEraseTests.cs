@@ -207,7 +207,9 @@ public sealed class ConditionalEraseTests : IDisposable
     public async Task The_catalog_gives_an_id_the_regions_of_its_longest_prefix(string id, string expected)
     {
         List("w-line-", region: "lines");
+        List("w-", region: "unused");
         List("w-", region: "v");
+        _journal.Apply(Change(Timer("bob", "fee")));
         List("old-", region: "taken");
         List("new-", region: "taken");
 
