@@ -185,6 +185,18 @@ public sealed class HostedMessageTests : IDisposable
     }
 
     [Fact]
+    public async Task Before_level_7_a_handler_that_erases_its_id_and_sends_a_message_fails()
+    {
+        await using var application = await StartAsync(holdsLevel: true);
+        var couriers = application.ClientOf<Courier>();
+
+        await couriers.ExecuteAsync("ann", To("ann", new Packet("tea") { Erases = true }));
+
+        await AwaitHealthAsync(application, "feature level 7");
+        Assert.Equal(["sent"], await couriers.QueryAsync("ann", new GetDelivered()));
+    }
+
+    [Fact]
     public async Task Another_instance_learns_that_a_message_has_failed()
     {
         await using var first = await StartAsync(options => options.Shards = 1);
@@ -223,7 +235,7 @@ public sealed class HostedMessageTests : IDisposable
 
     private Task<AggregateApplication> StartAsync(
         Action<AggregateOptions>? change = null, Func<UnreadableEvent, object?>? mend = null,
-        bool isServer = true) => AggregateApplication.StartAsync(
+        bool isServer = true, bool holdsLevel = false) => AggregateApplication.StartAsync(
         cluster =>
         {
             cluster.Servers.Add(_server);
@@ -237,6 +249,7 @@ public sealed class HostedMessageTests : IDisposable
         akka =>
         {
             akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
+            if (holdsLevel) akka.AddHocon("akka.raft-cluster.hold-feature-level = on", HoconAddMode.Prepend);
             if (mend is not null) akka.WithEventMender(mend);
         });
 }
