@@ -123,6 +123,18 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_events_after_an_erase_end_without_an_empty_page_or_a_note_of_deleted_ones()
+    {
+        for (var count = 0; count < 21; count++) await _shop.PlaceAsync("1", "ann");
+        await _shop[0].GetRequiredService<IAggregateClient<ShopOrder>>().EraseAsync("1");
+        await _shop.PlaceAsync("1", "bob");
+
+        Assert.Equal("event 22", (string?)(await SingleAsync("events", "order", "1"))["facts"]);
+        Assert.Equal("version 22", (string?)(await SingleAsync("state", "order", "1"))["facts"]);
+        Assert.Null((await _shop.GetAsync("aggregate/events?name=order&id=1"))["note"]);
+    }
+
+    [Fact]
     public async Task An_unknown_or_erased_id_has_no_state()
     {
         await _shop.PlaceAsync("1", "ann");

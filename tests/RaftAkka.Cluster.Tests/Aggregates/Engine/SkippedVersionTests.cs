@@ -1,11 +1,19 @@
 using System.Collections.Immutable;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Cluster.Aggregates.Storing;
+using RaftAkka.JournalTesting;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Testing.Disks;
 using static RaftAkka.Cluster.Aggregates.AggregateFailure;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
@@ -22,6 +30,101 @@ public sealed class SkippedVersionTests : CopyTest
         StartReader<SignedCart>();
         Caller = NewCaller<SignedCart>();
         Journal.Apply(new AdoptCatalog());
+    }
+
+    [Fact]
+    public void An_erased_aggregate_is_at_version_0_and_continues_after_its_last_event()
+    {
+        AddEach("a", "b");
+        Erase();
+
+        Assert.Equal("nobody at 0", End(AskHere(new Sign([]))));
+        Assert.Equal("0 to 0", Store());
+        Assert.Equal("0 to 3", Store("c"));
+        Start<SignedCart>();
+        Assert.Equal(["c"], ItemsOf());
+        Assert.Equal(["c"], FromCopy());
+        Assert.Null(LastSnapshot());
+        Assert.Equal([3], HistoryOf().Select(one => one.Version));
+        Assert.Empty(End(ItemsAt(0)));
+        Fails(ItemsAt(2), HistoryReplaced);
+        Fails(ReadInto([], after: 2, follows: true), HistoryReplaced);
+    }
+
+    [Fact]
+    public void The_revision_and_the_numbers_outlast_an_erase_of_a_life_without_events()
+    {
+        AddEach("a", "b");
+        Erase();
+        Store();
+        Erase();
+
+        var state = Load();
+        Assert.Equal((3, 2, true), (state.Revision, state.Erases, state.IsErased));
+        Assert.Equal("0 to 3", Store("c"));
+        state = Load();
+        Assert.Equal((4, 2, false), (state.Revision, state.Erases, state.IsErased));
+    }
+
+    [Fact]
+    public void A_restore_that_loses_an_erase_repeats_no_version_of_the_later_life()
+    {
+        AddEach("a");
+        var restore = Journal.Backup();
+        Erase();
+        Assert.Equal("0 to 2", Store("lost"));
+
+        Lose(restore, First);
+
+        Assert.Equal($"1 to {First + 1}", Store("b"));
+    }
+
+    [Fact]
+    public void An_export_keeps_the_marks_and_no_skipped_number_counts_as_deleted()
+    {
+        var empty = Journal.Backup();
+        AddEach("a", "b");
+        End(Send(new Add("a"), id: "bob"));
+        Erase();
+        Erase("bob");
+        Store("c");
+        End(Send(new Add("a"), id: "cy"));
+        Erase("cy");
+        Lose(restore: () => { }, First);
+        End(Send(new Add("d"), id: "dee"));
+        using var folder = new TempFolder();
+
+        using (var file = new ExportFile(folder["export"]))
+            new JournalCopy(new RaftRecords(Journal.Client).Export(), file, default).Run();
+        empty();
+        new JournalCopy(ExportFile.Read(folder["export"]), new RaftRecords(Journal.Client), default).Run();
+
+        Start<SignedCart>();
+        Assert.Equal(["c"], ItemsOf());
+        Assert.Equal(["d"], ItemsOf("dee"));
+        Fails(ReadInto([], after: 2), HistoryReplaced);
+        var state = Load("bob");
+        Assert.Equal((1, true), (state.Revision, state.IsErased));
+    }
+
+    [Fact]
+    public void A_query_by_id_resumes_at_a_bare_number_unless_that_is_erased_or_lost()
+    {
+        AddEach("a");
+        Erase();
+        Store("b");
+        var restore = Journal.Backup();
+        Store("lost");
+        Lose(restore, First);
+        Store("c", "d");
+
+        Assert.Throws<InvalidOperationException>(() => CountAfter(1));
+        Assert.Throws<EventsLostException>(() => CountAfter(3));
+        Assert.Equal((3, 2, 1), (CountAfter(0), CountAfter(2), CountAfter(First + 1)));
+
+        int CountAfter(long number) => End(DirectJournal.ListAsync(
+            new Feed(Journal.Client, Source.Id, Ann, isLive: false) { LastOffset = null }
+                .ReadAsync(number, long.MaxValue, default))).Count;
     }
 
     [Fact]
@@ -133,6 +236,20 @@ public sealed class SkippedVersionTests : CopyTest
     }
 
     private string Store(params string[] items) => End(Send(new AddEvents(items)));
+
+    private void Erase(string id = "ann") =>
+        Journal.Apply(new EraseWithRecipients(DirectJournal.Name($"cart-{id}"), [$"cart/{id}"]));
+
+    private CommittedState Load(string id = "ann")
+    {
+        return End(LoadAsync());
+
+        async Task<CommittedState> LoadAsync()
+        {
+            await Services.Scheduler.Switch();
+            return await Services.Loader.LoadAsync(id, new(Services.Instance.Loads)).ConfigureAwait(false);
+        }
+    }
 
     private void Lose(Action restore, long time, long? committed = null)
     {

@@ -47,7 +47,7 @@ public sealed class VersionTests : CopyTest
     }
 
     [Fact]
-    public void The_numbers_begin_again_after_an_erase()
+    public void The_numbers_begin_again_after_an_erase_before_feature_level_7()
     {
         AddEach("a", "b");
         Journal.Apply(new EraseId(Ann));
