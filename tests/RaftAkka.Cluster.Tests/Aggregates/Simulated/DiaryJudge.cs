@@ -102,10 +102,10 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
         require("the journal keeps its invariants", broken is [], string.Join("; ", broken));
         foreach (var (id, book) in _books)
         {
-            var highest =
-                IdRecord.Find(state, Encoding.UTF8.GetBytes($"diary-{id}"))?.ReadHighest(state) ?? 0;
-            require(
-                IsTransaction, highest == book.Pages.Count, $"{id} has {highest} events for {book.Pages}");
+            var query = new ReadOutcomes(Encoding.UTF8.GetBytes($"diary-{id}"), []) { WithNumbering = true };
+            var status = DecisionReads.StatusOf(query, state, Counters.Read(state));
+            var events = status.Numbering.CountTo(status.Highest);
+            require(IsTransaction, events == book.Pages.Count, $"{id} has {events} events for {book.Pages}");
         }
 
         var pending = ReminderReads.List(new ListReminders(default, long.MaxValue), state).Count;
