@@ -122,6 +122,12 @@ public sealed class SkippedVersionTests : CopyTest
         Assert.Throws<EventsLostException>(() => CountAfter(3));
         Assert.Equal((3, 2, 1), (CountAfter(0), CountAfter(2), CountAfter(First + 1)));
 
+        Erase();
+        Store("e", "f");
+
+        Assert.Throws<InvalidOperationException>(() => CountAfter(First + 1));
+        Assert.Equal(1, CountAfter(First + 3));
+
         int CountAfter(long number) => End(DirectJournal.ListAsync(
             new Feed(Journal.Client, Source.Id, Ann, isLive: false) { LastOffset = null }
                 .ReadAsync(number, long.MaxValue, default))).Count;
