@@ -7,7 +7,10 @@ namespace RaftAkka.Persistence.Decisions;
 /// <summary>Numbers that an aggregate skips, because erased or lost events may have had them.</summary>
 /// <param name="After">The number before the first of them.</param>
 /// <param name="Through">The last of them.</param>
-internal readonly record struct SkippedNumbers(long After, long Through);
+internal readonly record struct SkippedNumbers(long After, long Through)
+{
+    public bool Contains(long number) => number > After && number <= Through;
+}
 
 /// <summary>
 /// How an aggregate numbers its events, so that a version never means two states. Its next event follows its
@@ -47,7 +50,7 @@ internal sealed record Numbering(long Erases, IReadOnlyList<SkippedNumbers> Skip
         return new(mark.Erases, skipped);
     }
 
-    public bool Skips(long number) => Skipped.Any(range => number > range.After && number <= range.Through);
+    public bool Skips(long number) => Skipped.Any(range => range.Contains(number));
 
     /// <summary>How many events have a number up to this one.</summary>
     public long CountTo(long number)

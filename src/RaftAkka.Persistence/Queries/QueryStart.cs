@@ -33,20 +33,21 @@ internal static class QueryStart
 
         var status = await client.QueryAsync(new ReadOutcomes(id, []) { WithNumbering = true }, token)
             .ConfigureAwait(false);
-        var gaps = status.Gaps;
+        var (gaps, numbering) = (status.Gaps, status.Numbering);
         var facts = $"The query starts after event {after} of an id whose events end at {first.Head}. ";
         if (gaps.Behind(after, first.Head) is { } behind) throw new EventsLostException(behind, facts);
-        if (gaps.ErasedAt > 0 && after > first.Head)
-            throw new InvalidOperationException($"{facts}The id was erased. Read it again from its start.");
-
-        // An aggregate's numbers begin above those of its erased events.
-        if (gaps.ErasedAt > 0 && !(status.Numbering.Skipped is [(0, var erased), ..] && after > erased))
-            throw Ambiguous(facts, "The id was erased");
 
         // No event from before a loss has a number above the offset at which the journal resumed.
         var loss = gaps.All.FirstOrDefault(gap => gap.Resumed > after);
+        var skipped = numbering.Skipped.FirstOrDefault(range => range.Contains(after));
+        if (loss != default && skipped.Through == loss.Resumed) throw new EventsLostException(loss, facts);
+        if (gaps.ErasedAt > 0 && (after > first.Head || skipped != default))
+            throw new InvalidOperationException($"{facts}The id was erased. Read it again from its start.");
+
+        // An aggregate's numbers begin above those of its erased events, and an actor's begin at 1.
+        if (gaps.ErasedAt > 0 && numbering.Skipped is not [(0, _), ..])
+            throw Ambiguous(facts, "The id was erased");
         if (loss == default || Survives(first)) return;
-        if (status.Numbering.Skips(after)) throw new EventsLostException(loss, facts);
 
         var last = new ReadPage(Source.Id, id, after - 1, after);
         if (!Survives(await client.QueryAsync(last, token).ConfigureAwait(false)))
