@@ -303,13 +303,15 @@ public sealed class ConditionalEraseTests : IDisposable
     private StoreDecisions Decision(string id, DecisionCause cause, ReminderEdit[] edits)
     {
         using var view = _journal.OpenView();
-        var status = DecisionReads.StatusOf(new(Name($"w-{id}"), []), view, Counters.Read(view).Gaps);
-        var write = WriteOf($"w-{id}", 0, (status.Highest + 1, 1, []));
+        var query = new ReadOutcomes(Name($"w-{id}"), []) { WithNumbering = true };
+        var status = DecisionReads.StatusOf(query, view, Counters.Read(view));
+        var write = WriteOf($"w-{id}", 0, (Math.Max(status.Highest, status.Numbering.Floor) + 1, 1, []));
         using var fields = new Packer();
         new StoredDecision(cause, write.Events, ReminderEdit.Encode(edits), Trace: default).WriteTo(fields);
         return new(write.Id, status.Revision, status.Highest, fields.ToArray())
         {
             KnownOffset = status.Gaps.LastOffset,
+            Floor = status.Numbering.Floor,
             Retention = TimeSpan.TicksPerDay,
         };
     }
