@@ -135,7 +135,9 @@ internal sealed class JournalInvariants
             var record = KeyRecord.Decode(value);
             var hasOutcome = _state.Find(DecisionKeys.Outcome(record.Expiry, key)) is not null;
             if (hasOutcome) count++;
-            Require(OutcomeTable.ReadRevision(_state, OwnerOf(key)) > 0, "a key's id has a revision");
+            if (OwnerOf(key) == ErasedKeys.Owner)
+                Require(record is { IsPermanent: false, Fingerprint: [] }, "an erased key is only a hash");
+            else Require(OutcomeTable.ReadRevision(_state, OwnerOf(key)) > 0, "a key's id has a revision");
             Require(
                 hasOutcome || (record.IsPermanent && record.Expiry <= clocks.NowFor(key)),
                 "only a permanent key outlasts its outcome, and only after its expiry");
@@ -148,7 +150,7 @@ internal sealed class JournalInvariants
             All("F"u8).TrueForAll(pair => IsInUse(OwnerOf(pair.Key)) && _counters.MayHaveDecisions),
             "a revision belongs to an id or an unfinished erase, in a state of its level");
         Require(
-            All("G"u8).TrueForAll(pair => _erasing.Contains(OwnerOf(pair.Key))),
+            All("G"u8).Concat(All("y"u8)).All(pair => _erasing.Contains(OwnerOf(pair.Key))),
             "only an unfinished erase has progress among keys");
     }
 

@@ -13,7 +13,10 @@ internal sealed record ExportKeys(long Owner, ReadOnlyMemory<byte> From) : Journ
 internal sealed record KeyPage(ExportKeys Next, ReadOnlyMemory<byte> Groups);
 
 /// <summary>Stores the groups that <see cref="ExportKeys"/> has read.</summary>
-internal sealed record ImportKeys(ReadOnlyMemory<byte> Groups) : JournalCommand;
+internal record ImportKeys(ReadOnlyMemory<byte> Groups) : JournalCommand;
+
+/// <summary>The same at feature level 7, where a group may have the hashes of erased keys.</summary>
+internal sealed record ImportKeysWithHashes(ReadOnlyMemory<byte> Groups) : ImportKeys(Groups);
 
 /// <summary>
 /// Copies the revisions and keys of aggregates. Generated keys stay behind: their calls have ended with the
@@ -29,6 +32,17 @@ internal sealed class KeyCopies(IStateWriter state, Counters counters, IdTable i
     public static KeyPage Read(ExportKeys query, IStateReader view, Packer items)
     {
         var (next, expired) = (query, ExpiryClocks.Read(view).OfCallers.Now);
+        if (query.Owner == ErasedKeys.Owner && KeyGroup.OfHashes([]) is var hashes)
+        {
+            if (UnhashedKeys.ReadAll(view) is not [])
+                throw new InvalidDataException(
+                    "an erase is unfinished, so a copy would lack some of its keys. If it was interrupted, "
+                    + "finish it with 'raftakka-journal purge'");
+
+            next = Fill(hashes, query, view, expired);
+            if (hashes.Keys is not []) return new KeyPage(next, hashes.WriteTo(items).WrittenMemory);
+        }
+
         using var revisions = view.Scan(
             DecisionKeys.Revision(query.Owner), DecisionKeys.Revision(long.MaxValue));
         while (items.Length < Page.BytesMax && revisions.MoveNext())
@@ -48,18 +62,23 @@ internal sealed class KeyCopies(IStateWriter state, Counters counters, IdTable i
     public Done Import(ImportKeys import)
     {
         var now = outcomes.Clocks.OfCallers.Now;
-        foreach (var group in KeyGroup.ReadAll(import.Groups.Span))
+        foreach (var group in KeyGroup.ReadAll(import.Groups.Span, mayHaveHashes: true))
         {
-            var id = ids.FindOrAdd(group.Id);
-            outcomes.SetHead(id, new(group.Revision));
-            UndeleteSkipped(group.Id, id);
+            var owner = group.HasHashes ? ErasedKeys.Owner : AddAggregate(group);
             foreach (var (text, record, outcome) in group.Keys)
-                if (Encoding.UTF8.GetBytes(text) is var name && outcomes.TryFree(id.Record.Number, name))
-                    outcomes.Add(
-                        id.Record.Number, name, record with { Expiry = now + record.Expiry }, outcome);
+                if (Encoding.UTF8.GetBytes(text) is var name && outcomes.TryFree(owner, name))
+                    outcomes.Add(owner, name, record with { Expiry = now + record.Expiry }, outcome);
         }
 
         return Done.Instance;
+    }
+
+    private long AddAggregate(KeyGroup group)
+    {
+        var id = ids.FindOrAdd(group.Id);
+        outcomes.SetHead(id, new(group.Revision));
+        UndeleteSkipped(group.Id, id);
+        return id.Record.Number;
     }
 
     // The import has taken the numbers below an id's first event for deleted ones. But an aggregate begins

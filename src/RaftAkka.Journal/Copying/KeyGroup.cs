@@ -13,15 +13,21 @@ internal sealed record CopiedKey(string Text, KeyRecord Record, byte[] Outcome);
 /// <summary>An aggregate's revision and some of its callers' keys, in a copy.</summary>
 internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
 {
+    /// <summary>Whether it has some of the <see cref="ErasedKeys"/>, and belongs to no aggregate.</summary>
+    public bool HasHashes => Revision == 0;
+
+    public static KeyGroup OfHashes(List<CopiedKey> hashes) => new(Id: [], Revision: 0, hashes);
+
     /// <exception cref="InvalidDataException">The bytes are no groups.</exception>
-    public static List<KeyGroup> ReadAll(ReadOnlySpan<byte> bytes)
+    public static List<KeyGroup> ReadAll(ReadOnlySpan<byte> bytes, bool mayHaveHashes = false)
     {
         var all = new List<KeyGroup>();
         for (var fields = new Unpacker(bytes); fields.HasMore;)
         {
             var group = new KeyGroup(
                 fields.Bytes(JournalLimits.IdBytesMax).ToArray(), fields.Number(Gaps.Limit), []);
-            if (group.Revision == 0) throw new InvalidDataException("an aggregate has the revision 0");
+            if (group.HasHashes && !(mayHaveHashes && group.Id is []))
+                throw new InvalidDataException("an aggregate has the revision 0");
             for (var count = fields.Number(); count > 0; count--)
             {
                 var text = fields.Bytes();
@@ -33,6 +39,8 @@ internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
 
             if (group.Keys.Exists(key => key.Record.Expiry > ExpiryClocks.TicksMax))
                 throw new InvalidDataException("the expiry of a key is out of range");
+            if (group.HasHashes && (group.Keys is [] || !group.Keys.TrueForAll(IsHash)))
+                throw new InvalidDataException("an erased key needs 32 hexadecimal digits, and an expiry");
             all.Add(group);
         }
 
@@ -45,4 +53,9 @@ internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
         foreach (var key in Keys) key.Record.WriteTo(fields.Text(key.Text)).Bytes(key.Outcome);
         return fields;
     }
+
+    private static bool IsHash(CopiedKey key) =>
+        key is { Record: { Expiry: > 0, IsPermanent: false, Fingerprint: [] } }
+        && key.Outcome is [] or [ErasedKeys.RefusalMark]
+        && key.Text.Length == 2 * ErasedKeys.HashBytes && key.Text.All(char.IsAsciiHexDigitLower);
 }

@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// </summary>
 internal sealed class DecisionCommands(
     Counters counters, IdTable ids, CommandIdTable commandIds, OutcomeTable outcomes, EventCommands events,
-    Losses losses, ReminderCommands reminders, IStateReader state, MessageIdentities identities)
+    Losses losses, ReminderCommands reminders, IStateReader state, MessageIdentities identities, ErasedKeys erasedKeys)
 {
     /// <param name="write">A valid write.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
@@ -22,8 +22,9 @@ internal sealed class DecisionCommands(
         var decisions = StoredDecision.ReadAll(write.Decisions);
         var edits = decisions.ConvertAll(decision => EditsOf(write, decision));
         var found = ids.Find(write.Id.Span);
-        if ((FindConflict(write, found) ?? FindUsedKey(decisions, found) ?? CheckEdits(edits)) is { } refusal)
-            return refusal;
+        var refusal =
+            FindConflict(write, found) ?? FindUsedKey(write.Id.Span, decisions, found) ?? CheckEdits(edits);
+        if (refusal is not null) return refusal;
 
         var id = found ?? ids.FindOrAdd(write.Id.Span);
         var expiry = outcomes.Clocks.OfCallers.Now + write.Retention;
@@ -38,7 +39,10 @@ internal sealed class DecisionCommands(
 
         foreach (var some in edits)
             if (some.Count > 0) reminders.ApplyFor(write.Id.Span, some, now);
-        outcomes.SetHead(id, new(write.Revision + decisions.Count, hasOnlyDecisions ? id.Highest : 0));
+        outcomes.SetHead(id, new(write.Revision + decisions.Count, hasOnlyDecisions ? id.Highest : 0)
+        {
+            Retention = counters.HasCatalog ? write.Retention : null,
+        });
         return Done.Instance;
     }
 
@@ -73,12 +77,14 @@ internal sealed class DecisionCommands(
         return isCurrent ? null : new WriterConflict(highest);
     }
 
-    private CommandAlreadyStored? FindUsedKey(List<StoredDecision> decisions, KnownId? id)
+    private CommandAlreadyStored? FindUsedKey(
+        ReadOnlySpan<byte> persistenceId, List<StoredDecision> decisions, KnownId? id)
     {
         foreach (var decision in decisions)
         {
             if (decision.Cause is not DecidedCommand { Key: var key }) continue;
             if (key.Expiry <= outcomes.Clocks.OfGenerated.Now) return new CommandAlreadyStored();
+            if (erasedKeys.Contains(persistenceId, id, key)) return new CommandAlreadyStored();
             if (id is null) continue;
 
             var (owner, name) = (id.Record.Number, key.Name());

@@ -12,8 +12,10 @@ namespace RaftAkka.Persistence.Decisions;
 /// F number            the id's revision, and how far all its events are from decisions (AggregateHead)
 /// G number            the last of an erased id's keys that is deleted
 /// J expiry number key as A, for a generated key
+/// y number            how far the keys of an erased id are hashed (UnhashedKeys)
 /// </code>
-/// Outcomes lie in the order of their expiry, so compactions move only the small records of keys.
+/// Outcomes lie in the order of their expiry, so compactions move only the small records of keys. The
+/// number 0 has the hashes of the keys of erased ids (ErasedKeys).
 /// </remarks>
 internal static class DecisionKeys
 {
@@ -41,6 +43,8 @@ internal static class DecisionKeys
     public static byte[] Revision(long owner) => Of('F', owner, []);
 
     public static byte[] ErasedThrough(long owner) => Of('G', owner, []);
+
+    public static byte[] Unhashed(long owner) => Of('y', owner, []);
 
     private static byte[] Of(char letter, long number, ReadOnlySpan<byte> rest)
     {

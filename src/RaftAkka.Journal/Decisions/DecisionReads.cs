@@ -11,7 +11,7 @@ internal static class DecisionReads
     {
         var (mark, id) = (EraseMarks.Find(view, query.Id.Span), IdRecord.Find(view, query.Id.Span));
         var status = StatusOf(query, view, id, counters.Gaps with { ErasedAt = mark.Offset });
-        return status with
+        return ErasedKeys.AddTo(status, query, view) with
         {
             Revision = status.Revision > 0 ? status.Revision : mark.Revision,
             Numbering = query.WithNumbering && counters.HasCatalog

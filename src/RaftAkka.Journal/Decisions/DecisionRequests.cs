@@ -87,7 +87,17 @@ internal sealed record DecisionStatus(
 /// <summary>What the journal has of a used key.</summary>
 /// <param name="Fingerprint">Null if an entity has used the key.</param>
 /// <param name="Outcome">Null if it has expired, or an entity has used the key.</param>
-internal sealed record UsedKey(byte[]? Fingerprint, byte[]? Outcome);
+internal sealed record UsedKey(byte[]? Fingerprint, byte[]? Outcome)
+{
+    public static readonly UsedKey DoneBeforeErase = new(null, null) { IsErased = true };
+    public static readonly UsedKey RefusedBeforeErase = DoneBeforeErase with { WasRefused = true };
+
+    /// <summary>Whether an erase has removed its fingerprint and its outcome.</summary>
+    public bool IsErased { get; private init; }
+
+    /// <summary>Whether that outcome was a refusal.</summary>
+    public bool WasRefused { get; private init; }
+}
 
 /// <summary>Reads the first reminders whose names have a prefix, with their traces.</summary>
 internal sealed record ReadMessages(ReadOnlyMemory<byte> Prefix, long CountMax)

@@ -10,6 +10,9 @@ namespace RaftAkka.Persistence.Decisions;
 /// <param name="Fingerprint">That of its command.</param>
 internal sealed record KeyRecord(long Expiry, bool IsPermanent, byte[] Fingerprint)
 {
+    /// <summary>Stands for the id of a command that an entity has stored.</summary>
+    public static readonly KeyRecord OfEntity = new(Expiry: 0, IsPermanent: true, Fingerprint: []);
+
     public static KeyRecord? Find(IStateReader view, byte[] key) =>
         view.Find(key) is { } stored ? Decode(stored) : null;
 

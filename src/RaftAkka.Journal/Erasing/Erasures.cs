@@ -18,7 +18,7 @@ namespace RaftAkka.Persistence.Erasing;
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
     SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections, KeptEvents kept,
-    EraseNotices notices, ErasePolls erasePolls, OutcomeTable outcomes)
+    EraseNotices notices, ErasePolls erasePolls, OutcomeTable outcomes, ErasedKeys erasedKeys)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -34,8 +34,9 @@ internal sealed class Erasures(
 
     public JournalReply Erase(EraseId erase) => Finish(erase.Id.Span, TryRemove(erase.Id.Span));
 
-    public JournalReply Erase(EraseWithRecipients erase)
+    public JournalReply Erase(EraseWithRecipients erase, long now)
     {
+        outcomes.Expire(now);   // The retention of the keys' hashes begins now.
         var isRepeated = IsErased(erase.Id.Span);
         if (!isRepeated && !erase.DropsMessages && _recipients.FindPending(erase.Recipients) is { } pending)
             return pending;
@@ -110,6 +111,7 @@ internal sealed class Erasures(
         var (old, id) = (EraseMarks.Find(state, name), ids.Find(name));
         var (revision, highest) = id is null ? (0, 0) : (outcomes.HeadOf(id).Revision, id.Highest);
         if (id is not null) state.Put(Keys.SurvivingMessages(id.Record.Number), []);
+        if (id is not null) erasedKeys.Begin(name, id);
         TryRemove(name);
 
         var hasHistory = revision > 0 || highest > 0;
@@ -155,6 +157,8 @@ internal sealed class Erasures(
 
     private void Step(long number)
     {
+        if (!erasedKeys.TryFinish(number)) return;
+
         var progress = new Unpacker(state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(number)));
         var id = new IdRecord(number, DeletedTo: progress.Number(), HighestMin: 0);
         var name = counters.HasStrictRules && projections.Count > 0 ? NameInEvents(id) : null;

@@ -9,11 +9,23 @@ namespace RaftAkka.Persistence.State;
 /// </param>
 internal readonly record struct AggregateHead(long Revision, long DecidedThrough = 0)
 {
+    public const long DefaultRetention = TimeSpan.TicksPerDay;
+
+    /// <summary>
+    /// The ticks for which its last write has kept outcomes, and for which an erase keeps hashes of its keys.
+    /// Null for the default, before feature level 7, and after an import.
+    /// </summary>
+    public long? Retention { get; init => field = value == DefaultRetention ? null : value; }
+
     public static AggregateHead Decode(ReadOnlySpan<byte> stored)
     {
         var fields = new Unpacker(stored);
-        return new(fields.Number(), fields.Number());
+        return new(fields.Number(), fields.Number()) { Retention = fields.HasMore ? fields.Number() : null };
     }
 
-    public Packer WriteTo(Packer fields) => fields.Number(Revision).Number(DecidedThrough);
+    public Packer WriteTo(Packer fields)
+    {
+        fields.Number(Revision).Number(DecidedThrough);
+        return Retention is { } retention ? fields.Number(retention) : fields;
+    }
 }

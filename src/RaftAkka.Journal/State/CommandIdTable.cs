@@ -15,6 +15,13 @@ internal sealed class CommandIdTable(IStateWriter state, Counters counters)
     public static bool Contains(IStateReader view, long owner, ReadOnlySpan<byte> commandId) =>
         view.Find(new Keys(stackalloc byte[KeyBytes]).Command(owner, commandId)) is not null;
 
+    /// <summary>The range of one owner's keys, which have no values.</summary>
+    public static (byte[] From, byte[] Before) RangeOf(long owner)
+    {
+        var keys = new Keys(stackalloc byte[KeyBytes]);
+        return (keys.Command(owner, []).ToArray(), keys.Command(owner + 1, []).ToArray());
+    }
+
     /// <summary>Reads the ids after an offset, with their events' offsets. The last page is empty.</summary>
     public static Page Read(IStateReader view, long after, long lastOffset, Packer items)
     {

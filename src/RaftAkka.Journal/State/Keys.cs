@@ -11,7 +11,7 @@ namespace RaftAkka.Persistence.State;
 /// <code>
 /// !                   nothing, while an import is unfinished
 /// #                   format, last offset, last id number, last upload, gaps (Counters)
-/// $ A B F G J         what it stores for aggregates                       (DecisionKeys)
+/// $ A B F G J y       what it stores for aggregates                       (DecisionKeys)
 /// C upload index      a chunk of a snapshot
 /// D queue time serial the name of a reminder                              (ReminderTable)
 /// E number sequence   the event's offset, then its tags

@@ -55,9 +55,10 @@ internal sealed class JournalState
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _messages = new MessageCommands(state, _reminderTable);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
+        var erasedKeys = new ErasedKeys(state, outcomes);
         _decisions = new DecisionCommands(
             Counters, ids, commandIds, outcomes, _events, _losses, _reminders, state,
-            new MessageIdentities(state, Counters));
+            new MessageIdentities(state, Counters), erasedKeys);
         _keyCopies = new KeyCopies(state, Counters, ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
@@ -70,7 +71,7 @@ internal sealed class JournalState
         _viewPairs = new ViewPairs(state, Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
-            notices, erasePolls, outcomes);
+            notices, erasePolls, outcomes, erasedKeys);
         _catalog = new CatalogTable(state, Counters);
         _import = new ImportCommands(
             state, Counters, _importLock, ids, commandIds, _events, polls, ProjectionTable, _catalog);
@@ -166,7 +167,7 @@ internal sealed class JournalState
         ProjectionCommand ofProjection => _projections.Apply(ofProjection, now),
         ViewCommand ofView => _views.Apply(ofView, now),
         EraseId erase => _erasures.Erase(erase),
-        EraseWithRecipients erase => _erasures.Erase(erase),
+        EraseWithRecipients erase => _erasures.Erase(erase, now),
         ContinueErasing => _erasures.Continue(),
         ImportEvents import => _import.Import(import),
         ImportReminders import => _reminders.Change(import.Edits.Span, now),

@@ -35,7 +35,7 @@ internal static class CommandCheck
         if (command is StoreDecisions decided) DecisionFrames.Check(decided);
         if (command is ChangeCatalog change) CatalogEntry.ReadAll(change.Entries);
         if (command is ChangeMessages messages) MessageEdit.ReadAll(messages.Edits.Span);
-        if (command is ImportKeys keys) KeyGroup.ReadAll(keys.Groups.Span);
+        if (command is ImportKeys keys) KeyGroup.ReadAll(keys.Groups.Span, keys is ImportKeysWithHashes);
         if (command is ImportMarks marks) MarkCopies.Check(marks.Pairs);
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);

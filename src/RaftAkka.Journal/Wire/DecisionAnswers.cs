@@ -18,6 +18,8 @@ internal static class DecisionAnswers
         OfEntity = 1,
         WithoutOutcome = 2,
         WithOutcome = 3,
+        DoneBeforeErase = 4,
+        RefusedBeforeErase = 5,
     }
 
     public static byte[] Encode(DecisionStatus status)
@@ -90,16 +92,20 @@ internal static class DecisionAnswers
     private static Packer Write(Packer fields, UsedKey? key) => key switch
     {
         null => fields.Number((long)KeyCode.Unused),
+        { WasRefused: true } => fields.Number((long)KeyCode.RefusedBeforeErase),
+        { IsErased: true } => fields.Number((long)KeyCode.DoneBeforeErase),
         { Fingerprint: null } => fields.Number((long)KeyCode.OfEntity),
         { Outcome: null } => fields.Number((long)KeyCode.WithoutOutcome).Bytes(key.Fingerprint),
         _ => fields.Number((long)KeyCode.WithOutcome).Bytes(key.Fingerprint).Bytes(key.Outcome),
     };
 
     private static UsedKey? ReadKey(ref Unpacker fields) =>
-        (KeyCode)fields.Number((long)KeyCode.WithOutcome) switch
+        (KeyCode)fields.Number((long)KeyCode.RefusedBeforeErase) switch
         {
             KeyCode.Unused => null,
             KeyCode.OfEntity => new UsedKey(Fingerprint: null, Outcome: null),
+            KeyCode.DoneBeforeErase => UsedKey.DoneBeforeErase,
+            KeyCode.RefusedBeforeErase => UsedKey.RefusedBeforeErase,
             KeyCode.WithoutOutcome => new UsedKey(fields.Bytes().ToArray(), Outcome: null),
             _ => new UsedKey(fields.Bytes().ToArray(), fields.Bytes().ToArray()),
         };

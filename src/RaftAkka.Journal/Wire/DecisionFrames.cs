@@ -25,6 +25,8 @@ internal static class DecisionFrames
         ReadMessages read => new(FrameKind.ReadMessages, Source.Id, read.Prefix) { N1 = read.CountMax },
         ExportKeys export =>
             new(FrameKind.ExportKeys, Source.All, default) { N1 = export.Owner, Data = export.From },
+        ImportKeysWithHashes import =>
+            new(FrameKind.ImportKeysWithHashes, Source.Id, default) { Data = import.Groups },
         ImportKeys import => new(FrameKind.ImportKeys, Source.All, default) { Data = import.Groups },
         ExportMarks export => new(FrameKind.ExportMarks, Source.All, default) { Data = export.After },
         ImportMarks import => new(FrameKind.ImportMarks, Source.All, default) { Data = import.Pairs.Bytes },
@@ -44,6 +46,7 @@ internal static class DecisionFrames
         FrameKind.ReadMessages => new ReadMessages(frame.Name, CountMax: frame.N1),
         FrameKind.ExportKeys => new ExportKeys(Owner: frame.N1, From: frame.Data),
         FrameKind.ImportKeys => new ImportKeys(frame.Data),
+        FrameKind.ImportKeysWithHashes => new ImportKeysWithHashes(frame.Data),
         FrameKind.ExportMarks => new ExportMarks(After: frame.Data),
         FrameKind.ImportMarks => new ImportMarks(new PairPage(frame.Data)),
         FrameKind.AdoptHeaders => new AdoptHeaders(),

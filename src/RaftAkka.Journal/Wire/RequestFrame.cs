@@ -88,6 +88,7 @@ internal enum FrameKind
     ImportPauses = 120,
     ListTroubled = 121,
     ReadDeliveries = 122,
+    ImportKeysWithHashes = 123,
 
     SkipViewEvent = 124,
     ListSkips = 125,

@@ -69,6 +69,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
                         : record is RawCatalogEntry ? "catalog"
                         : record is RawReminder { IdempotencyKey: not null } ? "keys of messages"
                         : record is RawPauses or RawReminder ? "status of messages"
+                        : record is RawErasedKeys ? "erased keys"
                         : record is RawAggregate ? "aggregates" : "command ids"));
 
             yield return record;
@@ -135,6 +136,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
         RawErase => VersionWithCatalog,
         RawCatalogEntry or RawPauses or RawReminder { Status: not null } => VersionWithCatalog,
         RawReminder { IdempotencyKey: not null } => VersionWithCatalog,
+        RawErasedKeys => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,
         RawEvent { CommandId: not null } => VersionWithIds,

@@ -143,6 +143,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                     && next.Tags.All(tag => tag is not null),
                 RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
                 RawAggregate aggregate => aggregate.Keys.All(key => key is not null),
+                RawErasedKeys hashes => hashes.Keys.All(key => key is not null),
                 RawCatalogEntry entry => entry is { Revision: >= 0, Offset: >= 0 },
                 RawErase erase => erase.Offset > 0 && erase.Offset <= lastOffset,
                 RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,

@@ -49,7 +49,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         for (var marks = MarksAfter([]); marks is [.., var last]; marks = MarksAfter(last.Key))
             foreach (var (hash, mark) in marks) yield return RawErase.Of(hash, EraseMark.Decode(mark));
         for (var keys = KeysFrom(new(0, default)); !keys.Groups.IsEmpty; keys = KeysFrom(keys.Next))
-            foreach (var group in KeyGroup.ReadAll(keys.Groups.Span)) yield return RawAggregate.Of(group);
+            foreach (var group in KeyGroup.ReadAll(keys.Groups.Span, mayHaveHashes: true))
+                yield return group.HasHashes ? RawErasedKeys.Of(group) : RawAggregate.Of(group);
 
         var reminders = client.ListRemindersAsync([], long.MaxValue, default, isImport);
         foreach (var reminder in reminders.ToBlockingEnumerable()) yield return RawReminder.Of(reminder);
@@ -133,7 +134,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             RawReminder => reminders,
             RawProjection => projections,
             RawView => views,
-            RawAggregate => keys,
+            RawAggregate or RawErasedKeys => keys,
             RawCatalogEntry => catalog,
             _ => items,
         };
@@ -155,7 +156,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
                 Execute(
                     new ImportViews(page, Random.Shared.NextInt64()) { HasSkips = ViewPairs.HasSkips(page) });
             views.Clear();
-            if (keys.Length > 0) Execute(new ImportKeys(keys.ToArray()));
+            if (keys.Length > 0 && keys.ToArray() is var groups)
+                Execute(_getsCatalog ? new ImportKeysWithHashes(groups) : new ImportKeys(groups));
             keys.Clear();
             if (catalog.Length > 0)
                 Execute(new ChangeCatalog(catalog.ToArray()) { IsImport = true, Clears = !hasCatalog });
@@ -197,6 +199,11 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         else if (record is RawErase erase)
         {
             erase.WriteTo(item);
+        }
+        else if (record is RawErasedKeys hashes)
+        {
+            hashes.WriteTo(item);
+            limit -= BatchBytes;
         }
         else if (record is RawCatalogEntry entry)
         {

@@ -19,6 +19,7 @@ namespace RaftAkka.Persistence.Moving;
 [JsonDerivedType(typeof(RawProjection), "projection"), JsonDerivedType(typeof(RawView), "view")]
 [JsonDerivedType(typeof(RawAggregate), "aggregate"), JsonDerivedType(typeof(RawCatalogEntry), "catalog")]
 [JsonDerivedType(typeof(RawPauses), "pauses")]
+[JsonDerivedType(typeof(RawErasedKeys), "erasedKeys")]
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.

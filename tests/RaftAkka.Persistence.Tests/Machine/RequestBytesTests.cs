@@ -147,6 +147,7 @@ public sealed class RequestBytesTests
         (new ReadMessages(N, CountMax: 1), "4A06 6200 016E 0100000000"),
         (new ExportKeys(Owner: 1, From: Data), "4A06 6302 00 0100000000 DD"),
         (new ImportKeys(Data), "4A06 6402 00 0000000000 DD"),
+        (new ImportKeysWithHashes(Data), "4A08 7B00 00 0000000000 DD"),
         (new ImportMarks(new PairPage(Data)), "4A08 7F02 00 0000000000 DD"),
         (new ExportMarks(After: Data), "4A08 800102 00 0000000000 DD"),
         (new ReadOutcomes(N, []) { WithNumbering = true }, "4A06 6100 016E 0100000000"),

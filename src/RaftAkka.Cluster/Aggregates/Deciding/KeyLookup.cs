@@ -13,6 +13,18 @@ internal static class KeyLookup
         AggregateFailure.DoneWithoutAnswer,
         "A command with this key was stored before the aggregate took this id over, and has left no answer.");
 
+    // Without its fingerprint, another command with that key must not pass for a success. So this is a
+    // failure also for a command that has no answer.
+    private static readonly Failed DoneBeforeErase = new(
+        AggregateFailure.DoneWithoutAnswer,
+        "A command with this key was stored before the aggregate was erased, and this call has not run. If "
+        + "it is no retry, give it a key of its own.");
+
+    private static readonly Refused RefusedBeforeErase = new(
+        "erased",
+        "A command with this key was refused before the aggregate was erased, and the reason is erased, too. "
+        + "To try again, use a new key.");
+
     private static readonly Failed OfOtherCommand = new(
         AggregateFailure.KeyReused,
         "Another command has used its idempotency key. Give each command a key of its own. If a member "
@@ -53,6 +65,7 @@ internal static class KeyLookup
     private static Outcome? OutcomeOf(WaitingRequest command, UsedKey? used, long expired)
     {
         if (used is null) return command.Key.Expiry <= expired ? new KeyExpired(expired) : null;
+        if (used.IsErased) return used.WasRefused ? RefusedBeforeErase : DoneBeforeErase;
         if (used.Fingerprint is not { } stored) return OfEntity;
 
         var firstHash = Fingerprint.FirstHash(stored).Span;

@@ -132,6 +132,26 @@ public sealed class AuditTrailTests : IDisposable
     }
 
     [Fact]
+    public async Task A_purge_leaves_no_erased_key_or_id_and_a_retry_still_does_not_run()
+    {
+        var (id, key) = ($"{Guid.NewGuid():N}", $"{Guid.NewGuid():N}");
+        await using (var application = await StartAsync("data"))
+        {
+            await application.ClientOf<Course>().ExecuteAsync(id, new Book("ann"), key);
+            Assert.True(IsOnDisk(id) && IsOnDisk(key));
+
+            await application.ClientOf<Course>().EraseAsync(id);
+            await RaftPersistence.Get(application.System).PurgeAsync();
+        }
+
+        Assert.Equal((false, false), (IsOnDisk(id), IsOnDisk(key)));
+        await using var restarted = await StartAsync("data");
+        var retry = await Assert.ThrowsAsync<AggregateCallException>(
+            () => restarted.ClientOf<Course>().ExecuteAsync(id, new Book("ann"), key));
+        Assert.Equal(AggregateFailure.DoneWithoutAnswer, retry.Failure);
+    }
+
+    [Fact]
     public async Task A_follower_ends_when_its_instance_stops()
     {
         Task<bool> next;

@@ -22,7 +22,7 @@ public sealed class HostedAggregateTests : IDisposable
     private readonly Turnstile _turnstile = new();
 
     [Fact]
-    public async Task Events_are_ordinary_ones_and_an_erase_frees_the_keys()
+    public async Task Events_are_ordinary_ones_and_an_erase_frees_the_id_but_not_its_keys()
     {
         await using var application = await StartAsync();
         var courses = application.ClientOf<Course>();
@@ -40,7 +40,10 @@ public sealed class HostedAggregateTests : IDisposable
         await application.Kit.RunRemindersAsync(TimeSpan.FromDays(2));
 
         Assert.Empty(await courses.QueryAsync("yoga", new GetGuests()));
-        Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("di"), "key-1"));
+        var reused = await Assert.ThrowsAsync<AggregateCallException>(
+            () => courses.ExecuteAsync("yoga", new Book("di"), "key-1"));
+        Assert.Equal(AggregateFailure.DoneWithoutAnswer, reused.Failure);
+        Assert.Equal(1, await courses.ExecuteAsync("yoga", new Book("di"), "key-2"));
         Assert.Equal(HealthStatus.Healthy, (await application.HealthAsync()).Status);
     }
 

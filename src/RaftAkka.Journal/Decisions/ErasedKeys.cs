@@ -1,0 +1,144 @@
+using System.Security.Cryptography;
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Decisions;
+
+/// <summary>
+/// Keeps hashes of the keys of erased ids, so that no command runs a second time. They are stored as the keys
+/// of the number <see cref="Owner"/>, which no id has, and so expire as all keys do. A hash has no
+/// fingerprint, and its outcome only says whether the command was refused.
+/// </summary>
+internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
+{
+    public const long Owner = 0;
+
+    /// <summary>The first byte of a refusal's outcome, and the whole outcome of its hash.</summary>
+    public const byte RefusalMark = 1;
+
+    public const int HashBytes = 16;
+
+    // An outcome that is read counts as one key for so many of its bytes.
+    private const int BytesPerKey = 4096;
+
+    private readonly List<UnhashedKeys> _unhashed = UnhashedKeys.ReadAll(state);
+
+    /// <summary>What the state has about a hash.</summary>
+    public static KeyRecord RecordOf(long expiry) => new(expiry, IsPermanent: false, Fingerprint: []);
+
+    /// <summary>Adds the keys that were used before an erase to the answer of a query.</summary>
+    public static DecisionStatus AddTo(DecisionStatus status, ReadOutcomes query, IStateReader view)
+    {
+        if (status.Gaps.ErasedAt == 0 || query.Keys is []) return status;
+
+        var (clocks, unhashed) = (ExpiryClocks.Read(view), UnhashedKeys.ReadAll(view));
+        var keys = status.Keys.Zip(
+            query.Keys, (used, key) => used ?? Find(view, query.Id.Span, key, clocks, unhashed));
+        return status with { Keys = [.. keys] };
+    }
+
+    /// <summary>Whether a key was used before an erase of its id.</summary>
+    /// <param name="name">The id.</param>
+    /// <param name="id">Its record; null if it has none now.</param>
+    /// <param name="key">The key.</param>
+    public bool Contains(ReadOnlySpan<byte> name, KnownId? id, CommandKey key) =>
+        (id?.ErasedAt ?? EraseMarks.OffsetOf(state, name)) > 0
+        && Find(state, name, key, outcomes.Clocks, _unhashed) is not null;
+
+    /// <summary>Call it in the step that removes an id. It hashes the keys of a small one at once.</summary>
+    public void Begin(ReadOnlySpan<byte> name, KnownId id)
+    {
+        var (owner, retention) = (id.Record.Number, outcomes.HeadOf(id).Retention);
+        var until = outcomes.Clocks.OfCallers.Now + (retention ?? AggregateHead.DefaultRetention);
+        Keep(HashSome(new UnhashedKeys(owner, HashOf(name), until, From: DecisionKeys.Key(owner))));
+    }
+
+    /// <summary>Hashes some more keys of an erased number.</summary>
+    /// <returns>Whether all have their hashes, so that the erase may delete them and the events.</returns>
+    public bool TryFinish(long owner)
+    {
+        if (_unhashed.Find(keys => keys.Owner == owner) is not { } keys) return true;
+
+        _unhashed.Remove(keys);
+        keys.Delete(state);
+        return !Keep(HashSome(keys));
+    }
+
+    private static byte[] HashOf(ReadOnlySpan<byte> bytes) => SHA256.HashData(bytes)[..HashBytes];
+
+    // A generated key keeps its mark, which chooses its clock. A caller's hash is a valid key itself.
+    private static byte[] NameOf(byte[] idHash, ReadOnlySpan<byte> key)
+    {
+        var hash = HashOf([.. idHash, .. key[DecisionKeys.HeadBytes..]]);
+        return DecisionKeys.IsGenerated(key)
+            ? [CommandKey.GeneratedMark, .. hash]
+            : Encoding.ASCII.GetBytes(Convert.ToHexStringLower(hash));
+    }
+
+    private static UsedKey? Find(
+        IStateReader view, ReadOnlySpan<byte> id, CommandKey wanted, ExpiryClocks clocks,
+        List<UnhashedKeys> unhashed)
+    {
+        var (idHash, name) = (HashOf(id), wanted.Name());
+        var hashed = DecisionKeys.Key(Owner, NameOf(idHash, DecisionKeys.Key(Owner, name)));
+        var now = clocks.NowFor(hashed);
+        if (KeyRecord.Find(view, hashed)?.FindOutcome(view, hashed, now) is { } kept) return UseOf(kept);
+
+        foreach (var keys in unhashed.Where(keys => keys.IdHash.AsSpan().SequenceEqual(idHash)))
+        {
+            var key = DecisionKeys.Key(keys.Owner, name);
+            var record = KeyRecord.Find(view, key)
+                ?? (wanted.Expiry is null && CommandIdTable.Contains(view, keys.Owner, name)
+                    ? KeyRecord.OfEntity
+                    : null);
+            if (record is not null && keys.ExpiryOf(record) > now)
+                return UseOf(OutcomeOf(view, key, record, now));
+        }
+
+        return null;
+    }
+
+    private static UsedKey UseOf(byte[] outcome) =>
+        outcome is [RefusalMark, ..] ? UsedKey.RefusedBeforeErase : UsedKey.DoneBeforeErase;
+
+    // A refusal changes nothing, so its key is never permanent.
+    private static byte[] OutcomeOf(IStateReader view, ReadOnlySpan<byte> key, KeyRecord record, long now) =>
+        record.IsPermanent ? [] : record.FindOutcome(view, key, now) ?? [];
+
+    private bool Keep(UnhashedKeys? rest)
+    {
+        if (rest is null) return false;
+
+        rest.Write(state);
+        _unhashed.Add(rest);
+        return true;
+    }
+
+    // The aggregate's keys come first, and then those that an entity has left. Returns the rest, if any.
+    private UnhashedKeys? HashSome(UnhashedKeys keys)
+    {
+        var (ofEntity, count) = (CommandIdTable.RangeOf(keys.Owner), 0);
+        (byte[] From, byte[] Before)[] ranges = keys.From[0] == ofEntity.From[0]
+            ? [(keys.From, ofEntity.Before)]
+            : [(keys.From, DecisionKeys.Key(keys.Owner + 1)), ofEntity];
+        foreach (var (from, before) in ranges)
+        {
+            using var rows = state.Scan(from, before);
+            while (rows.MoveNext())
+            {
+                if (count >= JournalLimits.DeleteKeysMax) return keys with { From = rows.Key.ToArray() };
+
+                var record = rows.Value.IsEmpty ? KeyRecord.OfEntity : KeyRecord.Decode(rows.Value);
+                var outcome = OutcomeOf(state, rows.Key, record, outcomes.Clocks.NowFor(rows.Key));
+                var (name, hash) = (NameOf(keys.IdHash, rows.Key), RecordOf(keys.ExpiryOf(record)));
+                if (outcomes.TryFree(Owner, name))
+                    outcomes.Add(Owner, name, hash, outcome is [RefusalMark, ..] ? [RefusalMark] : []);
+                count += 3 + (outcome.Length / BytesPerKey);
+            }
+        }
+
+        return null;
+    }
+}
