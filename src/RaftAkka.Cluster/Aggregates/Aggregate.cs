@@ -24,6 +24,8 @@ public abstract class Aggregate
 
     internal int Version => StateVersion;
 
+    internal ErasedIdMessages AfterErase => MessagesAfterErase;
+
     internal abstract Type StateType { get; }
 
     /// <summary>
@@ -31,6 +33,12 @@ public abstract class Aggregate
     /// code replays the events by itself. Default 1.
     /// </summary>
     protected virtual int StateVersion => 1;
+
+    /// <summary>
+    /// What becomes of a message or a reminder that arrives for an erased id, until that id stores an event
+    /// again. Default: it is parked. The value must be the same for all objects of the class.
+    /// </summary>
+    protected virtual ErasedIdMessages MessagesAfterErase => ErasedIdMessages.Park;
 
     internal abstract object Fold(object state, object stored);
 }

@@ -20,6 +20,7 @@ public sealed class AggregateTest<TState>
     private readonly Dictionary<string, EventHeaders> _headersOfReminders = [];
     private readonly Dictionary<object, int> _runsOfUnhandled = [];
     private int _decisions;
+    private long? _erasedThrough;
 
     /// <param name="create">Makes an object of your class for each run, with any fake services.</param>
     /// <param name="id">The id that its handlers get.</param>
@@ -55,6 +56,9 @@ public sealed class AggregateTest<TState>
     /// <summary>The state after all events so far.</summary>
     public TState State { get; private set; }
 
+    /// <summary>Whether it is erased, and has had no event since.</summary>
+    public bool IsErased => _erasedThrough is not null && Version == 0;
+
     /// <summary>The events of the last command or message.</summary>
     public IReadOnlyList<object> Events { get; private set; } = [];
 
@@ -73,7 +77,19 @@ public sealed class AggregateTest<TState>
     {
         List<object> all = [.. events];
         State = After(all);
-        Version += all.Count;
+        Version = VersionAfter(all.Count);
+        return this;
+    }
+
+    /// <summary>
+    /// Erases the state and the reminders. The version is 0 until the next event continues the numbers.
+    /// </summary>
+    /// <returns>The same test.</returns>
+    public AggregateTest<TState> GivenErase()
+    {
+        _erasedThrough = Math.Max(Version, _erasedThrough ?? 0);
+        (State, Version) = ((TState)_create().InitialState, 0);
+        _reminders.Clear();
         return this;
     }
 
@@ -96,6 +112,7 @@ public sealed class AggregateTest<TState>
     /// Runs the handler of a message, and applies its decision. If the handler throws, the next delivery of
     /// an equal message has the next <see cref="HandlerContext.Attempt"/>.
     /// </summary>
+    /// <exception cref="InvalidOperationException">It is erased, and its class parks the message.</exception>
     public Task DeliverAsync(object message) => DecideAsync(InputKind.Message, message);
 
     /// <summary>Delivers a message whose handler reads <see cref="HandlerContext.SenderId"/>.</summary>
@@ -126,6 +143,9 @@ public sealed class AggregateTest<TState>
             : Recipient.Entity("test", typed.Id);
     }
 
+    private long VersionAfter(int events) =>
+        events == 0 ? Version : (IsErased ? _erasedThrough!.Value : Version) + events;
+
     private TState After(IEnumerable<object> events) =>
         (TState)events.Aggregate((object)State, _create().Fold);
 
@@ -140,6 +160,7 @@ public sealed class AggregateTest<TState>
             Attempt = kind == InputKind.Message
                 ? _runsOfUnhandled[input] = _runsOfUnhandled.GetValueOrDefault(input) + 1
                 : 1,
+            IsErased = IsErased,
         };
         return _create().Handlers.RunAsync(kind, State, input, context);
     }
@@ -148,19 +169,24 @@ public sealed class AggregateTest<TState>
         InputKind kind, object input, string? fired = null, string? sender = null)
     {
         (Events, Messages, StoredHeaders) = ([], [], EventHeaders.Empty);
+        if (IsErased && kind == InputKind.Message && fired is null
+            && _create().AfterErase is not ErasedIdMessages.Handle and var choice)
+            return choice == ErasedIdMessages.Drop ? null : throw new InvalidOperationException(
+                $"Production would park this message. {MessageCommands.ErasedError}");
+
         var headers = fired is null ? Headers : _headersOfReminders[fired];
         var inherited = HeaderCodec.Encode(headers);
         var steps = await RunAsync(kind, input, headers, sender).ConfigureAwait(false);
         var plan = new DecisionPlan(steps, new(_self, _self.EntityId!, _decisions + 1, Now), RecipientOf);
         var after = plan.Refusal is null ? After(plan.Events) : State;
-        var answer = plan.Answer?.From(after, Version + plan.Events.Count);
+        var answer = plan.Answer?.From(after, VersionAfter(plan.Events.Count));
 
         _decisions++;
         _runsOfUnhandled.Remove(input);
         if (plan.Refusal is { } refusal) throw new AggregateCallException(refusal.Code, refusal.Reason);
 
         (State, Events, StoredHeaders) = (after, plan.Events, HeaderCodec.Decode(plan.Headers ?? inherited));
-        Version += plan.Events.Count;
+        Version = VersionAfter(plan.Events.Count);
         if (fired is not null) _reminders.Remove(fired);
         Apply(plan.Changes);
         return answer;

@@ -55,6 +55,7 @@ internal sealed class AggregateType
         var sample = Sample();
         (State, SampleState) = (sample.StateType, sample.InitialState);
         Label = StateShape.LabelOf(State, sample.Version);
+        MessagesAfterErase = sample.AfterErase;
         IsAsyncByInput =
             sample.Handlers.All.ToFrozenDictionary(one => one.Key, one => one.Value.IsAsync);
         var unhandled =
@@ -76,6 +77,8 @@ internal sealed class AggregateType
     public object SampleState { get; }
 
     public SnapshotLabel Label { get; }
+
+    public ErasedIdMessages MessagesAfterErase { get; }
 
     /// <summary>Whether even a handler that awaits nothing may call a service.</summary>
     public bool HasServices { get; }

@@ -31,6 +31,11 @@ public sealed class HandlerContext
     public long Version { get; }
 
     /// <summary>
+    /// Whether the aggregate is erased, and has stored no event since. An event uses its id again.
+    /// </summary>
+    public bool IsErased { get; internal init; }
+
+    /// <summary>
     /// The headers of the command, or of the decision that has sent the message or scheduled the reminder.
     /// The handler's events and messages get them, too, unless it calls <c>WithHeaders</c>. They are empty
     /// for a query.

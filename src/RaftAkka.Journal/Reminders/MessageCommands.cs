@@ -11,6 +11,11 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
         "Its process has ended during its handler, also when it ran alone. Look for a stack overflow, a "
         + "lack of memory or an exit in that process's output.";
 
+    /// <summary>The error of a message to an erased aggregate. It is part of the state, too.</summary>
+    public const string ErasedError =
+        "Its recipient is erased. Drop it, or retry it to deliver it to the empty aggregate, which may then "
+        + "store data under that id again. To decide in code, override MessagesAfterErase in its class.";
+
     private static readonly long Never = StoredReminder.TicksMax;
 
     public RemindersChanged Change(ChangeMessages change, long leaderTime)
@@ -95,6 +100,11 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
                 return true;
             case MessageAction.Park:
                 Put(row, Parked(status) with { Run = 0 }, Never);
+                return true;
+            case MessageAction.ParkAfterErase when edit.Count > status.ParkedAtErase:
+                // A rival's report can come after the operator's retry, and then only ends its run.
+                var ended = status with { OpenRuns = 0, Run = 0, ParkedAtErase = edit.Count };
+                Put(row, Parked(ended) with { Error = ErasedError, ErrorTime = time.OfLeader }, Never);
                 return true;
             case MessageAction.Drop:
                 table.Delete(row);

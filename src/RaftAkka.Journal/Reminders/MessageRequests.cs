@@ -27,6 +27,9 @@ internal enum MessageAction
 
     /// <summary>Removes it, and lets its sender's next message run now.</summary>
     Drop = 7,
+
+    /// <summary>Parks it with an error, because its recipient is erased. It does so once per erase.</summary>
+    ParkAfterErase = 8,
 }
 
 /// <summary>An instance's report or an operator's action for one pending message or reminder.</summary>
@@ -37,7 +40,7 @@ internal sealed record MessageEdit(MessageAction Action, StoredReminder Message)
     /// <summary>The <see cref="MessageStatus.Run"/> that begins or ends; 0 if it is unrecorded.</summary>
     public long Run { get; init; }
 
-    /// <summary>The new <see cref="MessageStatus.OpenRuns"/>, or the number of failures to add.</summary>
+    /// <summary>The new <see cref="MessageStatus.OpenRuns"/>, the failures to add, or the erases.</summary>
     public int Count { get; init; }
 
     /// <summary>The ticks until the next attempt. A run that begins holds its message for so long.</summary>
@@ -79,7 +82,7 @@ internal sealed record MessageEdit(MessageAction Action, StoredReminder Message)
 
     private static MessageEdit Read(ref Unpacker fields)
     {
-        var action = (MessageAction)fields.Number((long)MessageAction.Drop);
+        var action = (MessageAction)fields.Number((long)MessageAction.ParkAfterErase);
         var message = new StoredReminder(
             StoredReminder.Text(ref fields, JournalLimits.ReminderNameBytesMax),
             StoredReminder.Text(ref fields, JournalLimits.ReminderNameBytesMax))

@@ -71,10 +71,19 @@ internal sealed record MessageStatus
     /// <summary>Whether its class is paused. Only answers to its recipient have this.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>
+    /// The number of its recipient's erases when it was parked for the last of them; 0 if it never was. It
+    /// outlasts a retry, which therefore delivers it.
+    /// </summary>
+    public int ParkedAtErase { get; init; }
+
     public bool IsFailing => !IsParked && (Failures > 0 || Error is not "");
 
     /// <summary>Whether an operator should look at it.</summary>
     public bool IsTroubled => IsParked || IsFailing;
+
+    /// <summary>Whether a copy of the journal takes a part of it along.</summary>
+    public bool IsCopied => IsTroubled || ParkedAtErase > 0;
 
     /// <summary>Whether an operator, a limit or its handler makes it wait, so that it is not late.</summary>
     public bool IsKeptWaiting => IsParked || IsPaused || HeldUntil > 0 || Step != LaneStep.None;
@@ -95,18 +104,19 @@ internal sealed record MessageStatus
         Lane = StoredReminder.Text(ref fields, JournalLimits.ReminderNameBytesMax),
         Turn = fields.Number(),
         IsPaused = fields.Number(1) == 1,
+        ParkedAtErase = (int)fields.Number(int.MaxValue),
     };
 
     public Packer WriteTo(Packer fields) => fields
         .Number(Failures).Text(Error).Number(ErrorTime).Number(IsParked ? 1 : 0).Number(SettledClaims)
         .Number(OpenRuns).Number(Run).Number(HeldUntil).Number((long)Step).Text(Lane).Number(Turn)
-        .Number(IsPaused ? 1 : 0);
+        .Number(IsPaused ? 1 : 0).Number(ParkedAtErase);
 
     /// <summary>Frees its place in a lane, and ends its hold.</summary>
     public MessageStatus Released() => this with { HeldUntil = 0, Step = LaneStep.None, Lane = "", Turn = 0 };
 
     /// <summary>Whether it has only the part that a copy of the journal takes along.</summary>
     public bool IsImportable(long nextAttempt) =>
-        IsTroubled && (!IsParked || nextAttempt == StoredReminder.TicksMax)
-        && this with { Failures = 0, Error = "", ErrorTime = 0, IsParked = false } == None;
+        IsCopied && (!IsParked || nextAttempt == StoredReminder.TicksMax)
+        && this with { Failures = 0, Error = "", ErrorTime = 0, IsParked = false, ParkedAtErase = 0 } == None;
 }

@@ -77,6 +77,8 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>The same after its sender's erase. An error may quote that sender's data.</summary>
     public StoredReminder WithoutError()
     {
+        if (Status?.Error == MessageCommands.ErasedError) return this;
+
         var status = (Status ?? MessageStatus.None) with { Error = "", ErrorTime = 0 };
         return this with { Status = status == MessageStatus.None ? null : status };
     }

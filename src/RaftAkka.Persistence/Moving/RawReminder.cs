@@ -16,7 +16,7 @@ internal sealed record RawReminder(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EventHeaders? Headers { get; init => field = value is { Count: > 0 } ? value : null; }
 
-    /// <summary>Null unless it fails or is parked.</summary>
+    /// <summary>Null unless it fails, is parked, or was parked for an erase.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RawStatus? Status { get; init; }
 
@@ -36,10 +36,7 @@ internal sealed record RawReminder(
             (int)message.SignedNumber(), message.Text(), message.Rest.ToArray())
         {
             Headers = HeaderCodec.Decode(headers),
-            Status = stored.Status is { IsTroubled: true } status
-                ? new(status.Failures, status.Error, Utc(status.ErrorTime), status.IsParked)
-                : null,
-            IdempotencyKey = stored.Identity?.ToString("x32", null),
+            Status = stored.Status is { IsCopied: true } status ? RawStatus.Of(status) : null,
         };
     }
 
@@ -59,9 +56,7 @@ internal sealed record RawReminder(
             Claimed = LastAttempt?.Ticks ?? 0,
             Next = NextAttempt.Ticks,
             Writer = PersistenceId,
-            Status = Status is var (failures, error, time, isParked)
-                ? new() { Failures = failures, Error = error, ErrorTime = time.Ticks, IsParked = isParked }
-                : null,
+            Status = Status?.ToStatus(),
             Message = MessageHeaders.Join(
                 HeaderCodec.Encode(Headers ?? EventHeaders.Empty),
                 message.Number(SerializerId).Text(Manifest).Raw(Payload).ToArray()),
@@ -84,7 +79,26 @@ internal sealed record RawReminder(
 }
 
 /// <summary>The failures of a message: see <see cref="MessageStatus"/>.</summary>
-internal sealed record RawStatus(int Failures, string Error, DateTime ErrorTime, bool IsParked);
+internal sealed record RawStatus(int Failures, string Error, DateTime ErrorTime, bool IsParked)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int ParkedAtErase { get; init; }
+
+    public static RawStatus Of(MessageStatus status) =>
+        new(status.Failures, status.Error, new(status.ErrorTime, DateTimeKind.Utc), status.IsParked)
+        {
+            ParkedAtErase = status.ParkedAtErase,
+        };
+
+    public MessageStatus ToStatus() => new()
+    {
+        Failures = Failures,
+        Error = Error,
+        ErrorTime = ErrorTime.Ticks,
+        IsParked = IsParked,
+        ParkedAtErase = ParkedAtErase,
+    };
+}
 
 /// <summary>The paused deliveries: see <see cref="Pauses"/>.</summary>
 internal sealed record RawPauses(bool All, string[] Classes, string[] Projections) : RawRecord

@@ -41,6 +41,22 @@ public sealed class MessageCopyTests : IDisposable
     }
 
     [Fact]
+    public void A_copy_keeps_the_retry_of_a_message_that_was_parked_for_an_erase()
+    {
+        var retried = MessageTo("a");
+        _source.Apply(Change(retried));
+        _source.Apply(Edit(MessageAction.ParkAfterErase, retried));
+        _source.Apply(Edit(MessageAction.Retry, retried));
+
+        new JournalCopy(new RaftRecords(_source.Client).Export(), new RaftRecords(_target.Client), default)
+            .Run();
+
+        using var view = _target.OpenView();
+        Assert.Equal(
+            new() { ParkedAtErase = 1 }, ReminderTable.Find(view, retried.Reminder.Name())!.Reminder.Status);
+    }
+
+    [Fact]
     public void Only_an_import_of_the_new_level_can_bring_a_status_and_it_brings_no_place_in_a_lane()
     {
         var failing = MessageTo("a").Reminder with { Status = new() { Failures = 1 } };

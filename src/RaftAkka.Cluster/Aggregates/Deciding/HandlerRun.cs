@@ -50,7 +50,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     public async ValueTask<Proposal> RunAsync(CommittedState state)
     {
         RecordWait();
-        _earlierLives = state.Erases;
+        if (AfterErase.InPlaceOfRun(work, state, services.Type, id) is { } withheld)
+            return new Proposal(withheld, state);
+
         using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
         if (work.Kind != InputKind.Query) Current.Value = this;
@@ -58,10 +60,13 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         {
             input = work.ReadInput();
             await using var scoped = await services.Type.CreateAsync().ConfigureAwait(false);
-            var context = MakeContext(state.Highest);
+            var context = MakeContext(state.Highest, state.IsErased);
             var steps = await scoped.Aggregate.Handlers.RunAsync(work.Kind, state.Value, input, context)
                 .ConfigureAwait(false);
             End();
+            if (!_erases && AfterErase.InPlaceOf(steps, work, state) is { } dropped)
+                return new Proposal(dropped, state);
+
             var proposal = new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
                 .Encode(work, steps, state, span?.Context ?? default);
             if (_earlierErase is not null) await EraseBeforeLevel7Async(steps).ConfigureAwait(false);
@@ -131,14 +136,16 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     // Another instance may have claimed the reminder. If Now were before its due time, a handler that
     // schedules the next occurrence of a job would schedule the same one again.
-    private HandlerContext MakeContext(long version)
+    private HandlerContext MakeContext(long version, bool isErased)
     {
         var now = services.Instance.Now();
-        if (work is not PendingMessage message) return new(id, version, now, this, _limit.Token);
+        if (work is not PendingMessage message)
+            return new(id, version, now, this, _limit.Token) { IsErased = isErased };
 
         return new(id, version, message.PassedDue is { } due && due > now ? due : now, this, _limit.Token)
         {
             Attempt = message.OnRun(services.Attempts),
+            IsErased = isErased,
         };
     }
 

@@ -83,6 +83,12 @@ internal sealed class MessageRound(
                 queue.Remove(next.Sender);
                 _runs.OnFailed(next, failed);
             }
+            else if (next is not null && outcomes.Of(next) is AfterErase ending)
+            {
+                // The journal calls for the sender's next message once this one is gone.
+                queue.Remove(next.Sender);
+                _runs.OnErased(next, ending);
+            }
             else if (next is null ? HasLater(returned, handled[^1]) : outcomes.Of(next) is DecideAgain)
             {
                 queue.Return(returned, wasServed: handled.Count > 0);

@@ -82,6 +82,25 @@ internal sealed class MessageRuns(string id, EngineServices services)
         Warn(message, failed, reason);
     }
 
+    public void OnErased(PendingMessage message, AfterErase ending)
+    {
+        services.Attempts.OnHandled(message.Id);
+        services.FailingMessages.Remove(message.Stored);
+        if (ending is not AfterErase.Parked(var erases))
+        {
+            End(message, new(MessageAction.Drop, message.Stored));
+            services.Metrics.OnMessage(failure: null);
+            return;
+        }
+
+        End(message, new(MessageAction.ParkAfterErase, message.Stored) { Count = erases });
+        services.Warnings.Add(
+            LogId.AggregateMessageFailed,
+            $"The {message.Name} for the {services.Type.Describe(id)} is parked. "
+            + $"{MessageCommands.ErasedError} To retry it, run "
+            + $"`{MessageAdvice.Command("messages retry", message.Stored)}`.");
+    }
+
     /// <summary>Its notice has come in vain, so it must be due again when the pause ends.</summary>
     public void OnPaused(StoredReminder message) =>
         services.Reports.Post(id, [new MessageEdit(MessageAction.End, message)]);

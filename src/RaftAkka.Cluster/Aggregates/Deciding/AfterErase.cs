@@ -1,0 +1,38 @@
+using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
+
+namespace RaftAkka.Cluster.Aggregates.Deciding;
+
+/// <summary>
+/// A message to an erased aggregate ends without a decision, which would store the id again. Only its round
+/// sees this outcome, and the journal has then confirmed the state.
+/// </summary>
+internal abstract record AfterErase : Outcome
+{
+    /// <returns>Null if the handler must run.</returns>
+    public static AfterErase? InPlaceOfRun(Work work, CommittedState state, AggregateType type, string id)
+    {
+        // The erase has removed all that the id had scheduled, and its surviving messages have no writer.
+        if (!state.IsErased || work is not PendingMessage { Stored: var message }
+            || message.Writer == type.PersistenceIdOf(id))
+            return null;
+
+        var erases = (int)Math.Min(state.Erases, int.MaxValue);
+        var isRetried = message.Status?.ParkedAtErase >= erases;
+        return type.MessagesAfterErase switch
+        {
+            _ when isRetried => null,
+            ErasedIdMessages.Handle => null,
+            ErasedIdMessages.Drop => new Dropped(),
+            _ => new Parked(erases),
+        };
+    }
+
+    /// <returns>Null if the steps need a decision. Only a decision lets a reminder repeat.</returns>
+    public static AfterErase? InPlaceOf(List<Step> steps, Work work, CommittedState state) =>
+        state.IsErased && steps is [] && work is PendingMessage { Stored.Interval: 0 } ? new Dropped() : null;
+
+    public sealed record Dropped : AfterErase;
+
+    public sealed record Parked(int Erases) : AfterErase;
+}
