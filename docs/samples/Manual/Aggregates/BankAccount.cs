@@ -13,6 +13,8 @@ public sealed record Funds(bool IsOpen, int Value);
 
 public sealed class BankAccount : Aggregate<Funds>
 {
+    public const string Unclaimed = "unclaimed";   // The bank's own account.
+
     public BankAccount() : base(new Funds(IsOpen: false, Value: 0))
     {
         Handle<OpenAccount>((funds, open) =>
@@ -21,8 +23,13 @@ public sealed class BankAccount : Aggregate<Funds>
         HandleMessage<Credit>((funds, credit) => funds.IsOpen
             ? Store(new Booked(credit.Amount))
             : Send<BankAccount>(credit.From, new Refund(credit.Amount)));
-        HandleMessage<Refund>((_, refund) => Store(new Booked(refund.Amount)));
+        HandleMessage<Refund>((_, refund, context) => context is { IsErased: true, Id: not Unclaimed }
+            ? Send<BankAccount>(Unclaimed, refund)
+            : Store(new Booked(refund.Amount)));
     }
+
+    // An erased account is not open, so it returns a credit. The bank keeps a refund to it.
+    protected override ErasedIdMessages MessagesAfterErase => ErasedIdMessages.Handle;
 
     protected override Funds Apply(Funds state, object stored) => stored switch
     {

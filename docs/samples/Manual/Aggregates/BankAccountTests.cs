@@ -17,4 +17,18 @@ public sealed class BankAccountTests
         Assert.Equal([("bob", new Credit("ann", 30))], ann.Messages);
         Assert.Equal(70, ann.State.Value);
     }
+
+    [Fact]
+    public async Task An_erased_account_passes_money_on_and_stores_nothing()
+    {
+        var ann = new AggregateTest<Funds>(() => new BankAccount(), "ann")
+            .Given(new AccountOpened()).GivenErase();
+
+        await ann.DeliverAsync(new Credit("bob", 30));
+        Assert.Equal([("bob", new Refund(30))], ann.Messages);
+
+        await ann.DeliverAsync(new Refund(20));
+        Assert.Equal([(BankAccount.Unclaimed, new Refund(20))], ann.Messages);
+        Assert.True(ann.IsErased);
+    }
 }

@@ -37,6 +37,10 @@ public sealed class Customer : Aggregate<CustomerState>
         });
     }
 
+    // A customer's orders are erased with it. So a later payment is for a new order, and begins a new sum.
+    // Without this line, the message would be parked. A handler can tell by context.IsErased.
+    protected override ErasedIdMessages MessagesAfterErase => ErasedIdMessages.Handle;
+
     protected override CustomerState Apply(CustomerState state, object stored) => stored switch
     {
         Bought bought => new CustomerState(state.PaidOrders + 1, state.Spent + bought.Amount),

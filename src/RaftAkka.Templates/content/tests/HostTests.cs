@@ -55,6 +55,28 @@ public sealed class HostTests : IAsyncLifetime
         Assert.Equal(["books"], await list.IdsOfCustomerAsync("ann"));
     }
 
+    [Fact]
+    public async Task An_erased_customer_who_pays_again_begins_a_new_sum()
+    {
+        var kit = JournalTestKit.Get(_host.Services.GetRequiredService<ActorSystem>());
+        var orders = _host.Services.GetRequiredService<IAggregateClient<Order>>();
+        var customers = _host.Services.GetRequiredService<IAggregateClient<Customer>>();
+        await PayAsync("apples");
+        await orders.EraseAsync("apples");
+        await customers.EraseAsync("ann");
+
+        await PayAsync("books");
+
+        Assert.Equal(new(PaidOrders: 1, Spent: 10), await customers.QueryAsync("ann", new GetCustomer()));
+
+        async Task PayAsync(string order)
+        {
+            await orders.ExecuteAsync(order, Gift);
+            await orders.ExecuteAsync(order, new Pay());
+            await kit.RunRemindersAsync(TimeSpan.Zero);
+        }
+    }
+
     public Task InitializeAsync() => _host.StartAsync();
 
     public async Task DisposeAsync()
