@@ -63,17 +63,23 @@ public sealed partial class KeyValueClient
     /// Sets how much history the store keeps, and how large it may get. Applies to all servers. With TLS, the client needs the role
     /// <c>admin</c>.
     /// </summary>
-    /// <param name="settings">All settings. To change one of them, start with those of <see cref="StatusAsync"/>.</param>
+    /// <param name="settings">The settings to change. Those that you have not set keep their current values.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="ArgumentException">A setting is negative.</exception>
+    /// <exception cref="ArgumentException">A setting is negative, or none is set.</exception>
     public async Task ConfigureAsync(
         KeyValueSettings settings, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(settings);
         if (!settings.IsValid)
             throw new ArgumentException($"A setting is negative: {settings}. Nothing was sent.", nameof(settings));
+        if (settings.SetsNone)
+            throw new ArgumentException(
+                "No setting is set, so nothing would change. Nothing was sent. To return to a default, set that value.",
+                nameof(settings));
 
+        if (!settings.SetsAll)
+            settings = settings.Over((await StatusAsync(timeout, cancellationToken).ConfigureAwait(false)).Settings);
         var reply = await _raft.ExecuteAsync(Request.Configure(settings), timeout, cancellationToken).ConfigureAwait(false);
         _ = ReplyReader.Revision(Done(reply, "new settings")) ?? throw NoAnswerTo("new settings");
     }

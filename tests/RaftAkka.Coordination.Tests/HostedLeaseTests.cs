@@ -108,7 +108,7 @@ public sealed class HostedLeaseTests : IDisposable
         Assert.Contains("failed its self-test", await warning.Task.WaitAsync(Patience.Limit), StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, await HealthAsync());
 
-        await StoreOf(server).ConfigureAsync(new KeyValueSettings());
+        await StoreOf(server).ConfigureAsync(new KeyValueSettings { StoreBytesMax = long.MaxValue });
         Assert.Equal(HealthStatus.Healthy, await HealthAsync());
         await host.StopAsync();
 

@@ -93,6 +93,7 @@ public sealed class LargeTransactionTests
 
         Assert.Equal([(1, false), (0, true)], SizesOf(result));
         Assert.Equal(1, _link.Commands);
+        Assert.Throws<InvalidOperationException>(() => RangesOf(result).Last().Entry);
     }
 
     private static IEnumerable<RangeResult> RangesOf(TransactionResult result) =>

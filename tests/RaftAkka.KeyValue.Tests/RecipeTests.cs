@@ -98,6 +98,17 @@ public sealed class RecipeTests : RecipeStory
     });
 
     [Fact]
+    public Task Configuring_one_setting_keeps_the_others() => Tell(async () =>
+    {
+        await Client.ConfigureAsync(new() { HistoryRevisions = 7 });
+        await Client.ConfigureAsync(new() { StoreBytesMax = 1000 });
+
+        var expected = new KeyValueSettings { HistoryRevisions = 7, StoreBytesMax = 1000 };
+        Assert.Equal(expected, (await Client.StatusAsync()).Settings);
+        await Assert.ThrowsAsync<ArgumentException>(() => Client.ConfigureAsync(new()));
+    });
+
+    [Fact]
     public Task A_queue_that_has_filled_the_store_can_be_emptied() => Tell(async () =>
     {
         await Client.ConfigureAsync(new KeyValueSettings { StoreBytesMax = 1000 });

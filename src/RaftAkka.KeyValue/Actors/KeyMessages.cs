@@ -66,7 +66,7 @@ public sealed record ListKeys(Bytes Prefix, Bytes? From = null, int Limit = KeyV
 public sealed record CompactStore(long Revision);
 
 /// <summary>Sets the limits of the store. The result is <see cref="Akka.Done"/>.</summary>
-/// <param name="Settings">All settings.</param>
+/// <param name="Settings">The settings to change. The others keep their values.</param>
 public sealed record ConfigureStore(KeyValueSettings Settings);
 
 /// <summary>Reads the store's size and settings. The result is a <see cref="KeyValueStatus"/>.</summary>

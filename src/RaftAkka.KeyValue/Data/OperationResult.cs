@@ -43,11 +43,15 @@ public sealed record DeleteRangeResult(long Deleted) : OperationResult
 public sealed record RangeResult(
     long Revision, IReadOnlyList<KeyValueEntry> Entries, long Count, bool HasMore) : OperationResult
 {
-    /// <summary>
-    /// The only entry, or the first one; null if there is none. In a transaction it is also null if earlier results have filled the
-    /// answer, and the further read has failed. <see cref="HasMore"/> is then true.
-    /// </summary>
-    public KeyValueEntry? Entry => Entries.Count > 0 ? Entries[0] : null;
+    /// <summary>The only entry, or the first one; null if there is none.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// It is unknown: earlier results have filled a transaction's answer, and the further read has failed.
+    /// </exception>
+    public KeyValueEntry? Entry => Entries.Count > 0 ? Entries[0]
+        : !HasMore ? null
+        : throw new InvalidOperationException(
+            "The transaction has run, but this result did not fit into its answer, and reading the rest has "
+            + "failed. The key may exist. Read it again, and do not repeat the transaction.");
 
     /// <summary>Describes the first ten entries, without values.</summary>
     public override string ToString() =>
