@@ -46,6 +46,10 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
         new S3Upload(calls, address, KeyOf(name), cancellation);
 
     /// <inheritdoc/>
+    public IUpload BeginLarge(string name, long storedBytes, CancellationToken cancellation) =>
+        new S3Upload(calls, address, KeyOf(name), cancellation) { StoredBytes = storedBytes };
+
+    /// <inheritdoc/>
     public void Delete(string name, CancellationToken cancellation)
     {
         var key = KeyOf(name);

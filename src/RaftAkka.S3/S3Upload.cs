@@ -14,6 +14,7 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
 {
     public const int FirstPartBytes = 8 * 1024 * 1024;
 
+    private const int PartBytesMax = 1 << 30;
     private const string MarkHeader = "x-amz-meta-upload";
 
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(2);
@@ -23,11 +24,23 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
     private readonly string _mark = RandomNumberGenerator.GetHexString(32);
     private string? _uploadId;
 
-    // S3 takes 10,000 parts. Doubling after each thousand makes that several terabytes.
-    private int PartBytes => FirstPartBytes << Math.Min(_sent.Count / 1000, 7);
+    /// <summary>The size of the object's state on a disk; 0 for another object.</summary>
+    public long StoredBytes { get; init; }
+
+    private int PartBytes => BytesOfPart(_sent.Count, StoredBytes);
 
     private ServerSideEncryptionMethod? Encryption =>
         address.Encryption is { } method ? ServerSideEncryptionMethod.FindValue(method) : null;
+
+    /// <summary>
+    /// Cloudflare R2 demands parts of one size, and S3 takes 10,000 parts. So 9,000 equal parts hold at least
+    /// nine times the compressed state. Only if a backup is larger still, the remaining parts grow.
+    /// </summary>
+    public static int BytesOfPart(int earlierParts, long storedBytes)
+    {
+        var doublings = Math.Clamp((earlierParts - 8900) / 100, 0, 7);
+        return (int)Math.Min(Math.Max(storedBytes / 1000, FirstPartBytes) << doublings, PartBytesMax);
+    }
 
     /// <inheritdoc/>
     public void Write(ReadOnlySpan<byte> bytes)

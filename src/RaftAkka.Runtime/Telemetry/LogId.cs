@@ -93,6 +93,7 @@ internal enum LogId
     BackupsUnfinished = 614, // The server stops before the backup target has all that it acknowledged.
     BackupsLost = 615, // Objects are missing in the backup target, so some times are no longer restorable.
     BackupsOff = 616, // An application's cluster has no backup target.
+    OlderBackupUnusable = 617, // An older full backup or its log is damaged, or could not be read.
     RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
     RestoreIgnored = 621, // backup.restore names a time, but the server has data, and restores nothing.
     RestoredFromOtherCluster = 629, // A restore to a time has taken the backups of another cluster.

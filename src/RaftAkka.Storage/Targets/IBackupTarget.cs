@@ -31,6 +31,10 @@ internal interface IBackupTarget : IDisposable
     /// </summary>
     IUpload Begin(string name, CancellationToken cancellation);
 
+    /// <summary>The same for a full backup, whose state takes so many bytes on a disk, compressed.</summary>
+    IUpload BeginLarge(string name, long storedBytes, CancellationToken cancellation) =>
+        Begin(name, cancellation);
+
     /// <summary>Deletes an object if it exists.</summary>
     void Delete(string name, CancellationToken cancellation);
 

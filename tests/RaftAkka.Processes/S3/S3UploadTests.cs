@@ -19,6 +19,14 @@ public sealed class S3UploadTests
     private static readonly PlayedAnswer Begun =
         Ok("<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
 
+    [Theory, InlineData(0), InlineData(7), InlineData(100)]
+    public void Equal_parts_hold_nine_times_the_stored_state(long gigabytes)
+    {
+        var sizes = Enumerable.Range(0, 9000).Select(part => S3Upload.BytesOfPart(part, gigabytes << 30));
+
+        Assert.InRange(9000L * Assert.Single(sizes.Distinct()), (9 * gigabytes << 30) - 9000, long.MaxValue);
+    }
+
     [SkippableTheory]
     [InlineData("", null, null), InlineData("?sse=AES256", "AES256", null)]
     [InlineData("/?kms-key=" + Key + "&sse=aws%3Akms", "aws:kms", Key)]

@@ -149,6 +149,22 @@ public sealed class BackupKeeperTests : BackupStory
         Assert.Contains("objects are now missing", Assert.Single(Warnings));
     }
 
+    [Theory, InlineData("nothing"), InlineData("full backup"), InlineData("log")]
+    public void After_each_full_backup_the_leader_reads_an_older_one_and_names_its_damage(string damaged)
+    {
+        var (older, piece) = (Sample.Full(1), Sample.Piece(0, 5, second: 100));
+        BeginShipping(piece);
+        var path = damaged == "log" ? piece.Path : older.Path;
+        if (damaged != "nothing") Target[path] = [.. Target[path][..^1], (byte)~Target[path][^1]];
+
+        Deliver(new FullBackupEnded(Sample.Full(5, second: 100), Failure: null));
+        Pass(Seconds(1));
+
+        Assert.Equal(damaged == "nothing" ? 0 : 1, Warnings.Count);
+        Assert.All(Warnings, warning => Assert.Matches($"is damaged.*{path}", warning));
+        Assert.Contains(path, Target.Names);
+    }
+
     private void BeginShipping(PieceName first)
     {
         Deliver(new ShippingBegun(new Term(1), First));

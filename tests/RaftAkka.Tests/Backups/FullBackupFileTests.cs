@@ -18,7 +18,7 @@ public sealed class FullBackupFileTests : BackupStory
         var stored = StoredSample.Of(Name.Last, stateBytes);
         using var source = stored.Store.Export(stored.Snapshot);
 
-        var written = Backup.Upload(source, default).ToList();
+        var written = Backup.Upload(source, storedBytes: 0, default).ToList();
         Assert.Equal((steps, stored.Snapshot.Bytes), (written.Count, written[^1]));
         Assert.Equal(stored.Bytes, Target[Assert.Single(Target.Names)]);
 
@@ -33,7 +33,7 @@ public sealed class FullBackupFileTests : BackupStory
         var stored = StoredSample.Of(Name.Last, stateBytes: 100);
         using var source = stored.Store.Export(stored.Snapshot);
 
-        Assert.Single(Backup.Upload(source, default).Take(1));
+        Assert.Single(Backup.Upload(source, storedBytes: 0, default).Take(1));
 
         Assert.Empty(Target.Names);
     }

@@ -16,11 +16,17 @@ namespace RaftAkka.Server.Archiving;
 internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders)
     : UntypedActor
 {
+    // About 10 MiB/s at most, so that the check of an older backup leaves the network to the clients.
+    private static readonly TimeSpan CheckPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly OlderBackupCheck _check = new(context);
     private readonly LargeTarget _large = new(context);
     private readonly TargetSuccession _succession = new(context);
     private readonly Pruner _pruner = new(context);
     private readonly FullBackupAttempts _attempts = new(fullBackups, context.PieceInterval);
     private ICancelable? _timer;
+    private ICancelable? _checkTimer;
+    private bool _isCheckDue;
     private IActorRef _shipper = ActorRefs.Nobody;
     private ShippingBegun? _shipping;
     private bool _hasShipped;
@@ -37,7 +43,12 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     protected override void PreStart() => ListAfter(context.PieceInterval);
 
-    protected override void PostStop() => _timer?.Cancel();
+    protected override void PostStop()
+    {
+        _timer?.Cancel();
+        _checkTimer?.Cancel();
+        _check.Dispose();
+    }
 
     protected override void OnReceive(object message)
     {
@@ -47,6 +58,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             case CommitState state: OnListingDue(state); break;
             case ShippingBegun begun: (_shipper, _shipping, _hasShipped) = (Sender, begun, false); break;
             case Shipped(var piece): OnShipped(piece); break;
+            case CheckDue: ContinueCheck(_check.Step()); break;
             case HurryUp: OnHurryUp(); break;
             case ShippingEnded:
                 _shipping = null;
@@ -153,6 +165,13 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
         if (context.Attempt(BackupJob.Retention, () => _pruner.Prune(catalogue, Scheduler)))
             context.Succeed(BackupJob.Retention);
+        if (_isCheckDue) ContinueCheck(_check.TryBegin(catalogue));
+        _isCheckDue = false;
+    }
+
+    private void ContinueCheck(bool hasStep)
+    {
+        if (hasStep) _checkTimer = Scheduler.TellAfter(CheckPause, Self, new CheckDue());
     }
 
     private void RequestFullBackup(BackupHistory head, LogRun run)
@@ -199,6 +218,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             : FullBackupStage.Waiting;
         orders.Move(FullBackupStage.Running, stage, ended.Verified?.Path ?? ended.Failure ?? "");
         if (_shipping is null) orders.DropWaiting();
+        _isCheckDue |= ended.Verified is not null;
         _attempts.OnEnded(hasFailed, Scheduler.MonotonicClock);
         ListNow();
     }
@@ -222,6 +242,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         _timer?.Cancel();
         _timer = Scheduler.TellAfter(delay, Self, new ListingDue());
     }
+
+    private sealed record CheckDue : INoSerializationVerificationNeeded;
 
     private sealed record ListingDue : INoSerializationVerificationNeeded;
 }

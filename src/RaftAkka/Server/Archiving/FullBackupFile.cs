@@ -17,10 +17,13 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
     private const int StepBytes = 1024 * 1024;
     private const int ChecksumBytes = SnapshotFileBlocks.ChecksumBytes;
 
+    /// <param name="source">The snapshot.</param>
+    /// <param name="storedBytes">Its size on the server's disk.</param>
+    /// <param name="cancellation">Ends the upload.</param>
     /// <exception cref="DiskException">The snapshot cannot be read, or is damaged.</exception>
-    public IEnumerable<long> Upload(IOutgoingSnapshot source, CancellationToken cancellation)
+    public IEnumerable<long> Upload(IOutgoingSnapshot source, long storedBytes, CancellationToken cancellation)
     {
-        using var upload = context.Target.Begin(name.Path, cancellation);
+        using var upload = context.Target.BeginLarge(name.Path, storedBytes, cancellation);
         var step = new ArrayBufferWriter<byte>();
         var length = 0L;
         foreach (var _ in source.CopyTo(bytes => step.Write(bytes)))
@@ -41,6 +44,19 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
     /// <exception cref="UnusableBackupException">The object was damaged, and is deleted.</exception>
     public IEnumerable<long> Verify()
     {
+        foreach (var length in Read(onDamage: Delete)) yield return length;
+        context.Target.Put(name.Verified.Path, [], context.Stopping);
+
+        void Delete()
+        {
+            context.Target.Delete(name.Path, context.Stopping);
+            throw new UnusableBackupException($"The object {name} was read back damaged, and deleted.");
+        }
+    }
+
+    /// <summary>Reads the object, and compares its checksum.</summary>
+    public IEnumerable<long> Read(Action onDamage)
+    {
         // The last bytes of each read stay in the buffer, because they may be the file's checksum.
         var (buffer, held, checksum, length) = (new byte[StepBytes], 0, 0u, 0L);
         using (var content = context.Target.Open(name.Path, context.Stopping))
@@ -59,11 +75,6 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
 
         if (length < SnapshotFileHeader.FixedBytes
             || BinaryPrimitives.ReadUInt32LittleEndian(buffer) != checksum)
-        {
-            context.Target.Delete(name.Path, context.Stopping);
-            throw new UnusableBackupException($"The object {name} was read back damaged, and deleted.");
-        }
-
-        context.Target.Put(name.Verified.Path, [], context.Stopping);
+            onDamage();
     }
 }

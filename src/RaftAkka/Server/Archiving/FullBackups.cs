@@ -99,7 +99,8 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
 
     private static IEnumerable<long> UploadAndVerify(Job job, FullBackupFile file)
     {
-        foreach (var step in file.Upload(job.Source!, job.Recalled)) yield return step;
+        foreach (var step in file.Upload(job.Source!, job.Snapshot!.TotalBytes, job.Recalled))
+            yield return step;
         job.ReleaseSnapshot();
         foreach (var step in file.Verify()) yield return step;
     }
