@@ -74,6 +74,7 @@ internal sealed class RestoreVerb(ToolConsole console)
     };
 
     private readonly Option<RestoreGoal?> _goal = BackupsVerbs.GoalOption();
+    private readonly RestoreOptions _choices = new();
 
     public Verb Make()
     {
@@ -82,7 +83,7 @@ internal sealed class RestoreVerb(ToolConsole console)
             $"{JournalProgram.Name} restore s3://backups/shop --data /var/lib/shop --to 2026-03-01T12:00:00Z",
             $"{JournalProgram.Name} restore friday.backup --data /var/lib/shop --cluster shop-2 --id n2")
         {
-            _source, _data, _cluster, _id, _group, _plain, _goal,
+            _source, _data, _cluster, _id, _group, _plain, _goal, _choices.Paused, _choices.LaterErases,
         };
         verb.SetAction((line, stop) => Task.FromResult(Run(line, stop)));
         return verb;
@@ -100,12 +101,12 @@ internal sealed class RestoreVerb(ToolConsole console)
         };
         if (BackupsVerbs.IsTarget(source))
         {
-            restore.FromTarget(source, cluster, goal, stop);
+            restore.FromTarget(source, cluster, goal, _choices.OfTarget(line), stop);
         }
         else
         {
             BackupsVerbs.RequireOptionsOfFile(source, cluster, goal);
-            restore.FromFile(source, cluster);
+            restore.FromFile(source, cluster, _choices.OfFile(line));
         }
 
         return ExitCode.Done;

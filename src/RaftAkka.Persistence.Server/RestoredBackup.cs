@@ -1,4 +1,5 @@
 using RaftAkka.Client;
+using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol;
@@ -17,8 +18,8 @@ internal sealed class RestoredBackup : IDisposable
 
     public string CopyPath => _copy.FullName;
 
-    public static bool IsIn(DataReport data) =>
-        data is { JournalEnd: not null, Members: null, Snapshots: [_] } && data.Last == data.Base;
+    public static bool IsIn(DataReport data) => data is { JournalEnd: not null, Members: null, Snapshots: [_] }
+        && (data.Last == data.Base || HasOnlyPause(data));
 
     /// <summary>A client of the copy. It refuses changes, which would vanish with the copy.</summary>
     public static IRaftClient ReadOnly(IRaftClient raft, string directory) => new Reader(raft, directory);
@@ -26,9 +27,18 @@ internal sealed class RestoredBackup : IDisposable
     /// <summary>Restores the directory's snapshot again, for an embedded server.</summary>
     public void CopyFrom(DataReport data) => Restoration.Run(
         Path.Combine(data.Directory, SnapshotFileNames.Directory, data.Snapshots[0].Name), CopyPath,
-        new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId));
+        new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId),
+        choices: RestoreChoices.Unchanged);
 
     public void Dispose() => _copy.Delete(recursive: true);
+
+    // A file under a new name has no note, and is always paused.
+    private static bool HasOnlyPause(DataReport data)
+    {
+        using var snapshots = ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
+        return data.Last.Index == data.Base.Index.Next
+            && RestoreNote.Find(snapshots) is null or { AppendsOnlyPause: true };
+    }
 
     private sealed class Reader(IRaftClient raft, string directory) : IRaftClient
     {

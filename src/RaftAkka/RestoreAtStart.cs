@@ -156,8 +156,12 @@ internal sealed class RestoreAtStart(
         using var target = openTarget(Show);
         using var log = FileDisk.At(StagedLog);
         using var snapshots = FileDisk.At(StagedSnapshots);
-        return new StartBackups(settings, target, HasLog) { Progress = new(Show, TimeProvider.System) }
-            .Restore(catalogue, identity, log, snapshots, cancellation);
+        var backups = new StartBackups(settings, target, HasLog)
+        {
+            Progress = new(Show, TimeProvider.System),
+            Scratch = StagedSnapshots,
+        };
+        return backups.Restore(catalogue, identity, log, snapshots, cancellation);
     }
 
     private void Show(string progress) => _progress = progress;

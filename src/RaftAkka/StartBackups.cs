@@ -19,6 +19,9 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     /// <inheritdoc cref="TargetRestore.Progress"/>
     public RestoreProgress? Progress { get; init; }
 
+    /// <inheritdoc cref="TargetRestore.Scratch"/>
+    public string? Scratch { get; init; }
+
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public TargetListing List()
     {
@@ -46,13 +49,14 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
             .Where(sibling => sibling.Backups.Head is not null).ToList();
         BackupCatalogue[] all = [catalogue, .. siblings.Select(sibling => sibling.Backups)];
         var restore = Plan(SiblingGroup.Of(settings), catalogue, all, cancellation);
+        restore.RequireChoice(cancellation);
         var ends = siblings.ConvertAll(one => RequirePlan(one.Server, one.Backups, all, cancellation));
 
         var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
         string[] summary =
         [
             $"It has restored {restored}, from {target.Location}.", PositionText(restored, ends),
-            restored.Dating, .. restored.Skipped, .. restored.Warnings,
+            restored.Dating, .. restored.Effects, .. restored.Skipped, .. restored.Warnings,
         ];
         return new PreparedRestore(string.Join(' ', summary), restored.Source);
     }
@@ -91,6 +95,8 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         {
             Cluster = settings.Cluster,
             Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
+            Choices = server.Choices,
+            Scratch = Scratch,
             Progress = Progress,
         };
         if (!restore.IsSuperseded) return restore;
@@ -114,6 +120,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         try
         {
             var restore = Plan(sibling, backups, all, cancellation);
+            restore.RequireChoice(cancellation);
             if (settings.RestoresToPast) return restore.CheckLog(cancellation);
 
             return sibling.Restore == settings.BackupRestore ? backups.Head!.LastPiece!.Position : null;
@@ -123,7 +130,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
             if (!hasLog(sibling.DataDirectory)) throw;
             return null;
         }
-        catch (UnusableBackupException refusal)
+        catch (Exception refusal) when (refusal is UnusableBackupException or OperationRefusedException)
         {
             // A sibling that was faster has changed the target, and needs no plan any more.
             if (hasLog(sibling.DataDirectory)) return null;

@@ -60,6 +60,12 @@ public sealed record ProjectionOptions
     public TimeSpan MaxLag { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
+    /// Whether the handler changes anything outside the journal, such as a database. If so, the health check
+    /// is degraded after a restore or a forced recovery, until you reset or resume the projection. Default true.
+    /// </summary>
+    public bool HasExternalEffects { get; set; } = true;
+
+    /// <summary>
     /// The role of the Akka.Cluster nodes that run the workers; by default that of sharding.
     /// </summary>
     public string? Role { get; set; }
@@ -75,7 +81,7 @@ public sealed record ProjectionOptions
     {
         section.RefuseUnknown([
             "handler", "tag", "workers", "on-failure", "attempts", "min-backoff", "max-backoff", "max-lag",
-            "handler-timeout", "role", "journal-plugin-id", "event-types",
+            "handler-timeout", "role", "journal-plugin-id", "event-types", "has-external-effects",
         ]);
         var usual = new ProjectionOptions();
         return new ProjectionOptions
@@ -92,6 +98,7 @@ public sealed record ProjectionOptions
             HandlerTimeout =
                 section.Has("handler-timeout") ? section.Duration("handler-timeout", usual.MaxLag) : null,
             MaxLag = section.Duration("max-lag", usual.MaxLag),
+            HasExternalEffects = section.Boolean("has-external-effects", usual.HasExternalEffects),
             Role = section.Text("role"),
             JournalPluginId = section.Text("journal-plugin-id") ?? usual.JournalPluginId,
         };

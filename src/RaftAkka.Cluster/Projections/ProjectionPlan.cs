@@ -41,6 +41,9 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
+    /// <summary>Whether a journal below feature level 7 has told a worker of a loss, and forgotten it.</summary>
+    public bool HasTakenLoss { get; set; }
+
     /// <summary>Whether the catalog lets it run; null in the simulator.</summary>
     public ReleaseGate? Release { get; set; }
 

@@ -72,12 +72,7 @@ internal sealed class ProjectionWorker : IWatchedWorker
     {
         if (await _claim.ClaimAsync(stop).ConfigureAwait(false) is not { } claimed) return;
 
-        if (claimed.FollowsLoss)
-            _plan.Log.Warning(
-                LogId.ProjectionAfterRestore,
-                "The journal was restored or recovered. The projection {0} continues with the offsets, "
-                + "totals and emitted events that survived. Other effects may include lost events.",
-                _plan.Name);
+        if (claimed.FollowsLoss) _plan.HasTakenLoss = true;
         _reader.Seek(claimed.After);
         _repeatsUpTo = 0;
         try

@@ -9,9 +9,11 @@ using RaftAkka.Cluster.Rollout;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
@@ -128,6 +130,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 : null;
             if (rollout is not null) return HealthCheckResult.Degraded($"{rollout} {Describe(status)}");
 
+            if (await FindRestoreAsync(status, monitor?.Plan, limit.Token).ConfigureAwait(false) is { } restore)
+                return HealthCheckResult.Degraded($"{Describe(status)} {restore}");
+
             var isLate = status.Lag > (monitor?.Plan.Options ?? new()).MaxLag;
             return isLate || status.IsPaused || status.Failures.Count > 0
                 ? HealthCheckResult.Degraded(Describe(status))
@@ -220,6 +225,24 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             && (own.Failure?.Message ?? own.Plan.WorkerError) is { } error
                 ? $" The last error on this node: {MessageText.Line(error)}"
                 : "");
+
+    // A paused projection gets no advice to resume it, because it may be that of a copy.
+    private async Task<string?> FindRestoreAsync(ProjectionStatus status, ProjectionPlan? plan, CancellationToken token)
+    {
+        if (status.IsPaused)
+            return await Journal.QueryIfKnownAsync(new ReadDeliveries(), token).ConfigureAwait(false)
+                is { Pauses.IsAll: true } all
+                ? DeliveryFindings.TextOf(new(all.Pauses with { Classes = [] }, []))
+                : null;
+        if (plan is not { Options.HasExternalEffects: true } || !(status.HasLoss || plan.HasTakenLoss))
+            return null;
+
+        return "The journal was restored or recovered, so what the projection has written elsewhere may "
+            + $"include lost events. To rebuild that, run 'raftakka-journal projections reset {status.Name}'. "
+            + (plan.HasTakenLoss
+                ? "Either way, a restart of this instance ends this warning."
+                : $"To keep it, run 'raftakka-journal projections resume {status.Name}'.");
+    }
 
     private RaftProjections Of(string plugin) => new(_system, plugin, _started);
 

@@ -59,6 +59,13 @@ internal sealed class Erasures(
         return Done.Instance;
     }
 
+    /// <summary>Erases an id again after a restore. Pending messages to it neither stop that nor go.</summary>
+    public void Repeat(EraseWithRecipients erase)
+    {
+        _recipients.Remove(erase.Recipients, dropsMessages: false);
+        Finish(erase.Id.Span, TryRemoveKeepingMessages(erase.Id.Span, erase.IsAggregate, erase.IsAggregate));
+    }
+
     /// <summary>Deletes some keys of the first id or recipient whose erase is unfinished.</summary>
     public JournalReply Continue()
     {

@@ -23,10 +23,16 @@ internal sealed class ProjectionCommands(
             SkipEvent skip => Skip(skip, record, now),
             ClaimSlices claim => Claim(claim, record),
             PauseProjection => SetPaused(command.Name.Span, record, isPaused: true),
-            ResumeProjection => SetPaused(command.Name.Span, record, isPaused: false),
+            ResumeProjection => Resume(command.Name.Span, record),
             ResetProjection reset => Reset(reset, record),
             _ => throw new ArgumentException($"{command.GetType().Name} has no handler.", nameof(command)),
         };
+    }
+
+    /// <summary>Ends a pause. Unlike <see cref="ResumeProjection"/>, that accepts no loss.</summary>
+    public void Unpause(ReadOnlySpan<byte> name)
+    {
+        if (table.Find(name) is { } record) SetPaused(name, record, isPaused: false);
     }
 
     /// <param name="gap">The new gap.</param>
@@ -75,8 +81,9 @@ internal sealed class ProjectionCommands(
         }
 
         var claimed = record.WithOwner(claim.Worker, owner);
-        table.PutAndWake(claim.Name.Span, claimed with { HasLoss = false });
-        return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), record.HasLoss);
+        var takesLoss = record.HasLoss && !counters.HasCatalog;
+        table.PutAndWake(claim.Name.Span, takesLoss ? claimed with { HasLoss = false } : claimed);
+        return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), takesLoss);
     }
 
     private JournalReply Store(StoreOffset store, ProjectionRecord record, long now)
@@ -128,6 +135,12 @@ internal sealed class ProjectionCommands(
             slice.First, owner => owner.EndClaim(record.IsPaused) with { HasStrayHandler = owner.MayRun });
         table.PutAndWake(name, ended with { Offsets = offsets, Skipped = record.Skipped + 1 });
         return Done.Instance;
+    }
+
+    private Done Resume(ReadOnlySpan<byte> name, ProjectionRecord record)
+    {
+        if (record.HasLoss && counters.HasCatalog) table.Put(name, record = record with { HasLoss = false });
+        return SetPaused(name, record, isPaused: false);
     }
 
     // A pause keeps the tokens until their workers confirm it.

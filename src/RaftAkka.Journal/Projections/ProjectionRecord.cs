@@ -39,7 +39,10 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
 
     public bool IsPaused { get; init; }
 
-    /// <summary>Whether the journal has lost events, and no worker has been told yet.</summary>
+    /// <summary>
+    /// Whether the journal has lost events, and no operator has reset or resumed the projection since. Below
+    /// feature level 7, the first claim clears it instead.
+    /// </summary>
     public bool HasLoss { get; init; }
 
     public long Skipped { get; init; }

@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Projections;
 
 /// <summary>The token owns the worker's slices.</summary>
 /// <param name="After">The offset after which the worker continues.</param>
-/// <param name="FollowsLoss">Whether this is the first claim after a restore or a recovery.</param>
+/// <param name="FollowsLoss">Whether it has cleared <see cref="ProjectionRecord.HasLoss"/>.</param>
 internal sealed record SlicesClaimed(long After, bool FollowsLoss) : JournalReply;
 
 /// <summary>The journal has no such projection, or an unfinished import hides it.</summary>

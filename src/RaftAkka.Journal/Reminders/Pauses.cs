@@ -3,13 +3,27 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>The deliveries that an operator has paused.</summary>
+/// <summary>What has paused all deliveries. The numbers are part of the format.</summary>
+internal enum PauseCause
+{
+    Operator = 0,
+
+    /// <summary>A restore that asked for it.</summary>
+    Restore = 1,
+
+    /// <summary>A restore under another cluster id.</summary>
+    Copy = 2,
+}
+
+/// <summary>The deliveries that an operator or a restore has paused.</summary>
 /// <param name="IsAll">Whether all queues and projections are paused.</param>
 /// <param name="Classes">The names of the queues with a pause of their own, without their slashes.</param>
 /// <param name="Projections">Those that the pause of all has paused, and that its end resumes.</param>
 internal sealed record Pauses(bool IsAll, IReadOnlyList<string> Classes, IReadOnlyList<string> Projections)
 {
     public static readonly Pauses None = new(IsAll: false, [], []);
+
+    public PauseCause Cause { get; init; }
 
     public bool IsEmpty => this is { IsAll: false, Classes: [] };
 
@@ -21,7 +35,11 @@ internal sealed record Pauses(bool IsAll, IReadOnlyList<string> Classes, IReadOn
     public static Pauses Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
-        return new(fields.Number(1) == 1, ReadNames(ref fields), ReadNames(ref fields));
+        var all = fields.Number(1 + (long)PauseCause.Copy);
+        return new(all > 0, ReadNames(ref fields), ReadNames(ref fields))
+        {
+            Cause = (PauseCause)Math.Max(all - 1, 0),
+        };
     }
 
     public bool Covers(string queue) => IsAll || (Classes is not [] && Classes.Contains(queue.TrimEnd('/')));
@@ -29,7 +47,7 @@ internal sealed record Pauses(bool IsAll, IReadOnlyList<string> Classes, IReadOn
     public byte[] Encode()
     {
         using var fields = new Packer();
-        fields.Number(IsAll ? 1 : 0);
+        fields.Number(IsAll ? 1 + (long)Cause : 0);
         foreach (var names in (IReadOnlyList<string>[])[Classes, Projections])
         {
             fields.Number(names.Count);

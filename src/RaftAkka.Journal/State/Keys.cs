@@ -37,6 +37,7 @@ namespace RaftAkka.Persistence.State;
 /// Z ...               the catalog of the application                      (CatalogTable)
 /// xm number           nothing: the messages of that erased id survive     (ReminderTable)
 /// xr recipient        which of its rows an unfinished erase has removed   (ErasedRecipients)
+/// r id                an erase that a restore repeats                     (RepeatedErases)
 /// </code>
 /// A method overwrites the key that the same instance returned before.
 /// </remarks>

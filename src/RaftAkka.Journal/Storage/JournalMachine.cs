@@ -145,6 +145,12 @@ public sealed class JournalMachine :
             return default;
         }
 
+        if (command.IsFromLeader && LeaderCommand.Decode(command.Body.Span) is { IsFromRestore: true } order)
+        {
+            State.OnRestored(order);
+            return default;
+        }
+
         JournalCommand request;
         try
         {

@@ -9,7 +9,9 @@ using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Persistence.Storage;
 
@@ -25,6 +27,7 @@ internal sealed class JournalState
     private readonly SnapshotCommands _snapshots;
     private readonly Losses _losses;
     private readonly Erasures _erasures;
+    private readonly RepeatedErases _repeatedErases;
     private readonly ImportCommands _import;
     private readonly ReminderTable _reminderTable;
     private readonly ReminderCommands _reminders;
@@ -72,6 +75,7 @@ internal sealed class JournalState
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
             notices, erasePolls, outcomes, erasedKeys);
+        _repeatedErases = new RepeatedErases(state, Counters, ids, _erasures);
         _catalog = new CatalogTable(state, Counters);
         _import = new ImportCommands(
             state, Counters, _importLock, ids, commandIds, _events, polls, ProjectionTable, _catalog);
@@ -111,6 +115,23 @@ internal sealed class JournalState
         var (gap, moved) = _losses.AddGap(now, committed ?? Counters.LastOffset);
         _projections.OnLoss(gap, moved);
         _views.OnLoss(gap);
+        _repeatedErases.OnLoss();
+        _reminderTable.EndCommand();
+    }
+
+    /// <summary>
+    /// Applies a command that a restore has appended to the log. It adopts feature level 7, even if the servers
+    /// hold that back, because release 0.8.0 would ignore a pause.
+    /// </summary>
+    public void OnRestored(LeaderCommand command)
+    {
+        Counters.RaiseLevel(RequestFrame.LevelOfCatalog);
+        _catalog.Adopt();
+        if (command.Kind == LeaderCommandKind.RepeatErase)
+            _repeatedErases.Add(BackedUpErases.Decode(command.Data));
+        else
+            _pauses.PauseAfterRestore(
+                command.Kind == LeaderCommandKind.PauseCopy ? PauseCause.Copy : PauseCause.Restore);
     }
 
     public void EndBatch() => Counters.WriteIfChanged(_state);

@@ -16,7 +16,7 @@ internal sealed class PauseCommands(
         if (name is "" && command.IsPaused)
             PauseAll([.. table.ToArray().Where(one => !one.Value.IsPaused).Select(one => one.Key)], now);
         else if (name is "")
-            ResumeAll(now);
+            ResumeAll();
         else if (!IsClass(name))
             return new UnknownRecipient(name);
         else
@@ -26,6 +26,12 @@ internal sealed class PauseCommands(
                     command.IsPaused ? pauses.Classes.Append(name) : pauses.Classes.Except([name])),
             });
         return Done.Instance;
+    }
+
+    public void PauseAfterRestore(PauseCause cause)
+    {
+        Apply(new PauseDeliveries(default, IsPaused: true), now: 0);
+        reminders.SetPauses(reminders.Pauses with { Cause = cause });
     }
 
     public Done Import(ImportPauses import)
@@ -68,10 +74,10 @@ internal sealed class PauseCommands(
     }
 
     // A projection that had a pause of its own keeps it.
-    private void ResumeAll(long now)
+    private void ResumeAll()
     {
         foreach (var name in reminders.Pauses.Projections)
-            projections.Apply(new ResumeProjection(Encoding.UTF8.GetBytes(name)), now);
-        reminders.SetPauses(reminders.Pauses with { IsAll = false, Projections = [] });
+            projections.Unpause(Encoding.UTF8.GetBytes(name));
+        reminders.SetPauses(reminders.Pauses with { IsAll = false, Cause = default, Projections = [] });
     }
 }

@@ -24,8 +24,10 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     /// <param name="location">The target.</param>
     /// <param name="cluster">The new name; null to keep the old one.</param>
     /// <param name="goal">Where the restore ends; null for the latest moment.</param>
+    /// <param name="choices">What happens to the journal.</param>
     /// <param name="stop">Interrupts the restore.</param>
-    public void FromTarget(string location, ClusterId? cluster, RestoreGoal? goal, CancellationToken stop)
+    public void FromTarget(
+        string location, ClusterId? cluster, RestoreGoal? goal, RestoreChoices choices, CancellationToken stop)
     {
         using var target = BackupsVerbs.Open(location, console.Error.WriteLine);
         var catalogues = DirectoryRestore.CataloguesOf(target, only: null, stop);
@@ -58,6 +60,7 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
             Progress = BackupsVerbs.Progress(console),
             Group = Group,
             Cluster = cluster,
+            Choices = choices,
             FoldersOf = GroupFolders.Of,
         };
         BackupsVerbs.Report(restore.Run(place, server, stop), console);
@@ -72,12 +75,13 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
 
     /// <param name="file">The backup.</param>
     /// <param name="cluster">The new name; null to keep the old one.</param>
-    public void FromFile(string file, ClusterId? cluster)
+    /// <param name="choices">What happens to the journal.</param>
+    public void FromFile(string file, ClusterId? cluster, RestoreChoices choices)
     {
         var full = Path.GetFullPath(file);
         using var folder = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
         var backup = Backup.OpenNamed(folder, Path.GetFileName(full));
-        var isJournal = backup.ReadLabel().Kind == StateKind.Journal;
+        var isJournal = backup.IsJournal;
         if (!isJournal && (Group ?? backup.Group) != GroupFinder.Leases)
             throw ToolException.Usage(
                 $"{file} is a backup of group {backup.Group}, which is neither a journal nor the leases of "
@@ -85,7 +89,7 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
 
         Restoration.RefuseName(backup, cluster);
         var place = Prepare(isLeases: !isJournal, isOfApplication: true, cluster);
-        DataVerbs.RestoreFile(file, place, cluster, server, Group, console);
+        DataVerbs.RestoreFile(file, place, cluster, server, Group, choices, console);
         var layout = place == directory.FullPath
             ? null
             : $"This is the layout of WithRaftCluster. For a journal alone, data-directory is {place}.";

@@ -46,7 +46,7 @@ internal static class BackupJournal
         var (cluster, server) = (new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId));
         if (File.Exists(backup))
         {
-            Restoration.Run(backup, directory, cluster, server);
+            Restoration.Run(backup, directory, cluster, server, choices: RestoreChoices.Unchanged);
             return;
         }
 
@@ -63,7 +63,8 @@ internal static class BackupJournal
                 $"{target.Location} has backups of the groups {string.Join(" and ", groups)}, and not of "
                 + "exactly one journal. Name a backup file of the journal instead.");
 
-        new DirectoryRestore(target) { Group = journal, Cluster = cluster }.Run(directory, server, token);
+        new DirectoryRestore(target) { Group = journal, Cluster = cluster, Choices = RestoreChoices.Unchanged }
+            .Run(directory, server, token);
     }
 
     private static Config SettingsOf(string directory)

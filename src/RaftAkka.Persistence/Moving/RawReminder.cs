@@ -103,14 +103,29 @@ internal sealed record RawStatus(int Failures, string Error, DateTime ErrorTime,
 /// <summary>The paused deliveries: see <see cref="Pauses"/>.</summary>
 internal sealed record RawPauses(bool All, string[] Classes, string[] Projections) : RawRecord
 {
+    /// <summary>The name of the <see cref="PauseCause"/>; null for an operator.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
+
     public static RawPauses Of(Pauses pauses) =>
-        new(pauses.IsAll, [.. pauses.Classes], [.. pauses.Projections]);
+        new(pauses.IsAll, [.. pauses.Classes], [.. pauses.Projections])
+        {
+            Cause = pauses.Cause switch { PauseCause.Restore => "restore", PauseCause.Copy => "copy", _ => null },
+        };
 
     /// <exception cref="InvalidDataException">The journal cannot keep it as it is.</exception>
     public Pauses ToPauses() =>
         Classes.Concat(Projections).All(name => name is not null) && (All || Classes is not [])
-            ? Pauses.Decode(new Pauses(All, Classes, Projections).Encode())
+            ? Pauses.Decode(new Pauses(All, Classes, Projections) { Cause = ReadCause() }.Encode())
             : throw new InvalidDataException("It needs a pause, and texts as names. Correct it.");
 
     public override string ToString() => "the paused deliveries";
+
+    private PauseCause ReadCause() => Cause switch
+    {
+        null => PauseCause.Operator,
+        "restore" => PauseCause.Restore,
+        "copy" => PauseCause.Copy,
+        _ => throw new InvalidDataException("Its cause is neither restore nor copy. Correct it."),
+    };
 }

@@ -11,14 +11,15 @@ namespace RaftAkka.Persistence.Queries;
 /// </summary>
 internal static class DeliveryFindings
 {
+    private const string Waits = "Commands go on, and new messages wait in the journal.";
+
     public static IEnumerable<Finding> Of(Deliveries deliveries)
     {
-        const string Waits = "Commands go on, and new messages wait in the journal.";
         var (pauses, queues) = deliveries;
         if (pauses.IsAll)
             yield return new(
                 "paused", "All messages, reminders and projections are paused",
-                $"{Waits} `{MessageAdvice.Command("messages resume")}` ends the pause.");
+                $"{CauseOf(pauses)}{Waits} `{MessageAdvice.Command("messages resume")}` ends the pause.");
 
         foreach (var name in pauses.Classes.Select(name => RegionOf(name, queues)).Distinct())
             yield return new(
@@ -38,6 +39,14 @@ internal static class DeliveryFindings
 
     /// <summary>The class of a queue; empty for a named actor.</summary>
     public static string RegionOf(string queue) => queue.EndsWith('/') ? queue[..^1] : "";
+
+    private static string CauseOf(Pauses pauses) => pauses.Cause switch
+    {
+        PauseCause.Copy => "The journal was restored under another cluster id, so its handlers could repeat "
+            + "the payments and emails of the original. ",
+        PauseCause.Restore => "The restore of the journal has asked for that. ",
+        _ => "",
+    };
 
     private static string RegionOf(string name, List<QueueCounts> queues) =>
         queues.Exists(one => one.Queue == $"{name}/") ? name : "";

@@ -167,7 +167,10 @@ public class ProjectionClient
         }
     }
 
-    /// <summary>Lets a paused projection continue. Safe to repeat.</summary>
+    /// <summary>
+    /// Lets a paused projection continue. After a restore or a forced recovery, it also accepts that the
+    /// projection may have handled lost events, which ends that warning of its health check. Safe to repeat.
+    /// </summary>
     public Task ResumeAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeAsync(name, own => new ResumeProjection(own), cancellationToken);
 
@@ -226,7 +229,10 @@ public class ProjectionClient
             record.Skipped, record.Deleted,
             [.. from owner in record.Owners
                 where !owner.Failure.IsEmpty
-                select Encoding.UTF8.GetString(owner.Failure.Span)]);
+                select Encoding.UTF8.GetString(owner.Failure.Span)])
+        {
+            HasLoss = record.HasLoss,
+        };
     }
 
     /// <returns>Null if the journal has no such projection.</returns>

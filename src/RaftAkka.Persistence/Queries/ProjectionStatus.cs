@@ -16,7 +16,11 @@ namespace RaftAkka.Persistence.Queries;
 /// </param>
 public sealed record ProjectionStatus(
     string Name, string? Tag, int Workers, bool IsPaused, long Offset, long LastOffset, TimeSpan Lag,
-    long Skipped, long Deleted, IReadOnlyList<string> Failures);
+    long Skipped, long Deleted, IReadOnlyList<string> Failures)
+{
+    /// <inheritdoc cref="Projections.ProjectionRecord.HasLoss"/>
+    internal bool HasLoss { get; init; }
+}
 
 /// <summary>An event that a projection has given up on.</summary>
 /// <param name="PersistenceId">The event's id.</param>

@@ -13,6 +13,18 @@ internal enum LeaderCommandKind : byte
     /// number is the leader's time in microseconds since 1970, or what a managed state makes of it.
     /// </summary>
     SkipRevisions = 2,
+
+    /// <summary>
+    /// A journal pauses its deliveries and projections, because its restore has asked for that. A restore
+    /// appends this kind and the following ones to the restored log. Their number is 1.
+    /// </summary>
+    PauseRestored = 3,
+
+    /// <summary>The same, because the journal was restored under another cluster id.</summary>
+    PauseCopy = 4,
+
+    /// <summary>A journal repeats an erase from after the restored moment.</summary>
+    RepeatErase = 5,
 }
 
 /// <summary>
@@ -31,9 +43,23 @@ internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Numbe
     /// </summary>
     public long? CommittedOffset { get; init; }
 
+    /// <summary>The rest of a <see cref="LeaderCommandKind.RepeatErase"/>, in the journal's format.</summary>
+    public ReadOnlyMemory<byte> Data { get; init; }
+
+    /// <summary>Whether a restore has written it, for a journal alone.</summary>
+    public bool IsFromRestore => Kind >= LeaderCommandKind.PauseRestored;
+
+    /// <summary>What the state machine gets for the entry with this command.</summary>
+    public CommittedCommand AsCommitted(LogEntry entry) => new(entry.Index, default, default, entry.Payload)
+    {
+        IsFromLeader = true,
+        LossTime = Kind == LeaderCommandKind.SkipRevisions ? Number : null,
+    };
+
     public byte[] Encode()
     {
-        var bytes = new byte[Bytes + (CommittedOffset is null ? 0 : sizeof(long))];
+        var bytes = new byte[Bytes + (CommittedOffset is null ? Data.Length : sizeof(long))];
+        Data.Span.CopyTo(bytes.AsSpan(Bytes));
         bytes[0] = (byte)Kind;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Math.Clamp(Number, 1, NumberMax));
         if (CommittedOffset is { } end) BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(Bytes), end);
@@ -41,13 +67,21 @@ internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Numbe
     }
 
     /// <returns>Null unless the bytes are exactly one valid command.</returns>
-    public static LeaderCommand? Decode(ReadOnlySpan<byte> bytes) =>
-        (bytes.Length is Bytes or Bytes + sizeof(long)) && Enum.IsDefined((LeaderCommandKind)bytes[0])
-        && BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]) is > 0 and <= NumberMax and var number
-            ? new LeaderCommand((LeaderCommandKind)bytes[0], number)
-            {
-                CommittedOffset =
-                    bytes.Length > Bytes ? BinaryPrimitives.ReadInt64LittleEndian(bytes[Bytes..]) : null,
-            }
-            : null;
+    public static LeaderCommand? Decode(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < Bytes || !Enum.IsDefined((LeaderCommandKind)bytes[0])
+            || BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]) is not (> 0 and <= NumberMax and var number))
+            return null;
+
+        var command = new LeaderCommand((LeaderCommandKind)bytes[0], number);
+        var rest = bytes[Bytes..];
+        if (command.Kind == LeaderCommandKind.RepeatErase) return command with { Data = rest.ToArray() };
+
+        return rest.Length switch
+        {
+            0 => command,
+            sizeof(long) => command with { CommittedOffset = BinaryPrimitives.ReadInt64LittleEndian(rest) },
+            _ => null,
+        };
+    }
 }

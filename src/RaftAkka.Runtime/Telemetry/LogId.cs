@@ -95,8 +95,6 @@ internal enum LogId
     BackupsOff = 616, // An application's cluster has no backup target.
     OlderBackupUnusable = 617, // An older full backup or its log is damaged, or could not be read.
     RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
-    RestoreIgnored = 621, // backup.restore names a time, but the server has data, and restores nothing.
-    RestoredFromOtherCluster = 629, // A restore to a time has taken the backups of another cluster.
 
     Busy = 700, // The server refuses requests as busy.
     MachineSuspended = 701, // The state machine does not know a committed command.
@@ -178,7 +176,6 @@ internal enum LogId
     ProjectionCannotRun = 1410, // A projection cannot run, and waits.
     ProjectionRestarts = 1411, // A projection's worker starts again from its stored offset.
     ProjectionMissedEvents = 1412, // Events were deleted or erased before a projection had passed them.
-    ProjectionAfterRestore = 1413, // A projection continues after a restore or a forced recovery.
     OffsetNotStored = 1414, // A projection's worker waits to store its offset.
     ProjectionWaits = 1415, // A projection waits at an event that another instance's release may handle.
     ViewCannotRun = 1420, // A view cannot run, and waits.

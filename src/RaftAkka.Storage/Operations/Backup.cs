@@ -35,6 +35,8 @@ internal sealed class Backup
     /// <summary>The Raft group.</summary>
     public GroupName Group => _source.Group;
 
+    public bool IsJournal => ReadLabel().Kind == StateKind.Journal;
+
     /// <summary>The same as <see cref="Open"/>, for a file that an operator has named.</summary>
     public static Backup OpenNamed(IDisk place, string name)
     {

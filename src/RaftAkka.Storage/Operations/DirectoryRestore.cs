@@ -27,6 +27,9 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     /// <inheritdoc cref="TargetRestore.Cluster"/>
     public ClusterId? Cluster { get; init; }
 
+    /// <inheritdoc cref="TargetRestore.Choices"/>
+    public RestoreChoices Choices { get; init; }
+
     /// <summary>Throws if the groups of the whole target are not all that belong together.</summary>
     public Action<IReadOnlyList<BackupCatalogue>> RequireAllGroups { get; init; } = _ => { };
 
@@ -52,7 +55,7 @@ internal sealed class DirectoryRestore(IBackupTarget target)
 
     /// <summary>No node uses any of the groups until all are written.</summary>
     /// <returns>Each group with its directory.</returns>
-    /// <exception cref="OperationRefusedException">A directory is not empty; nothing was changed.</exception>
+    /// <exception cref="OperationRefusedException">A directory is not empty, or a choice is missing.</exception>
     /// <exception cref="UnusableBackupException">The moment is missing, or an object is damaged.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     /// <exception cref="DiskException">A disk failed, or a node uses a directory.</exception>
@@ -70,8 +73,11 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         var restores = catalogues.Select(one => new TargetRestore(target, one, goal, catalogues, cancellation)
         {
             Cluster = Cluster,
+            Choices = Choices,
             Progress = Progress,
         }).ToList();
+        foreach (var restore in restores) restore.RequireChoice(cancellation);
+
         List<IDisk> logs = [];
         List<IDisk> snapshots = [];
         try

@@ -33,7 +33,9 @@ internal static class Restoration
     /// <exception cref="DamagedSnapshotException">The file is damaged, or is not a backup.</exception>
     /// <exception cref="UnusableLogException">The file has an unknown format.</exception>
     /// <exception cref="DiskException">A disk failed.</exception>
-    public static StoredSnapshot Run(string file, string directory, ClusterId? cluster, ServerId server, GroupName? group = null)
+    public static StoredSnapshot Run(
+        string file, string directory, ClusterId? cluster, ServerId server, GroupName? group = null,
+        RestoreChoices choices = default)
     {
         var full = Path.GetFullPath(file);
         using var place = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
@@ -46,7 +48,7 @@ internal static class Restoration
             throw RestoreDirectory.NotEmpty(Path.GetFullPath(directory), other);
 
         using var data = FileDisk.At(directory);
-        return Run(backup, data, openSnapshots: null, cluster, server, new LogSettings(), group);
+        return Run(backup, data, openSnapshots: null, cluster, server, new LogSettings(), group, choices);
     }
 
     /// <summary>
@@ -54,7 +56,7 @@ internal static class Restoration
     /// </summary>
     public static StoredSnapshot Run(
         Backup backup, IDisk data, Func<IDisk>? openSnapshots, ClusterId? cluster, ServerId server, LogSettings settings,
-        GroupName? group = null)
+        GroupName? group = null, RestoreChoices choices = default)
     {
         RefuseName(backup, cluster);
         var identity = new LogIdentity(cluster ?? backup.Cluster, group ?? backup.Group, server);
@@ -67,8 +69,10 @@ internal static class Restoration
 
         using var snapshots = directory.Begin();
         var restored = WriteState(backup, snapshots, identity);
-        WriteLog(data, identity, restored.Last, entries: [], settings);
-        if (cluster is null) WriteNote(snapshots, new RestoreNote(restored.Last, backup.Founding, [backup.Founding]));
+        LeaderCommand[] appended =
+            backup.IsJournal && choices.PauseOf(keepsName: cluster is null) is { } pause ? [pause] : [];
+        WriteLog(data, identity, restored.Last, entries: [], appended, settings);
+        if (cluster is null) WriteNote(snapshots, new(restored.Last, backup.Founding, [backup.Founding]), appended);
         directory.End();
         return restored;
     }
@@ -92,9 +96,14 @@ internal static class Restoration
     }
 
     /// <summary>Writes a new log that starts after a snapshot, in the term of its last entry.</summary>
-    /// <returns>That entry.</returns>
+    /// <remarks>
+    /// The restore's own commands follow the backed-up entries. So every server applies them once, before any
+    /// command of a client.
+    /// </remarks>
+    /// <returns>The last backed-up entry.</returns>
     public static EntryId WriteLog(
-        IDisk data, LogIdentity identity, EntryId snapshot, IEnumerable<LogEntry> entries, LogSettings settings)
+        IDisk data, LogIdentity identity, EntryId snapshot, IEnumerable<LogEntry> entries,
+        IEnumerable<LeaderCommand> appended, LogSettings settings)
     {
         using var journal = SegmentedLog.Open(
             RestoreDirectory.Unmarked(data), identity, settings, new DiskId(Incarnations.Draw()));
@@ -106,15 +115,22 @@ internal static class Restoration
             journal.Append(entry);
         }
 
+        var last = journal.Contents.Last;
+        foreach (var command in appended)
+            journal.Append(LogEntry.Create(
+                new EntryId(last.Term, journal.Contents.Last.Index.Next), EntryKind.LeaderCommand, command.Encode()));
+
         journal.Sync();
         journal.Finish();
-        return journal.Contents.Last;
+        return last;
     }
 
     /// <summary>Lets the restored server found the new cluster, and keeps the old one out of it.</summary>
-    public static void WriteNote(IDisk snapshots, RestoreNote note)
+    public static void WriteNote(IDisk snapshots, RestoreNote note, IEnumerable<LeaderCommand> appended)
     {
-        note.WriteTo(snapshots);
+        // One bit for each kind, because equal choices append equal commands.
+        var kinds = appended.Aggregate(0, (bits, command) => bits | (1 << (int)command.Kind));
+        (note with { Appended = (byte)kinds }).WriteTo(snapshots);
         snapshots.SyncDirectory();
     }
 

@@ -18,8 +18,26 @@ internal sealed record RestoredGroup(
     /// <summary>The time of the last write; null if that is within the full backup.</summary>
     public required DateTimeOffset? LastWrite { get; init; }
 
-    /// <summary>Says that a clock went back; empty if the backups show no such step.</summary>
+    /// <summary>Says that a clock went back, or that erases may have been missed.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
+
+    /// <summary>Whether it is a journal whose deliveries and projections start paused.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>The number of ids whose later erases it repeats.</summary>
+    public int LaterErases { get; init; }
+
+    /// <summary>What the journal does at its start, in sentences.</summary>
+    public IEnumerable<string> Effects
+    {
+        get
+        {
+            if (LaterErases > 0)
+                yield return $"It repeats the later erases of {LaterErases} {(LaterErases == 1 ? "id" : "ids")}, "
+                    + "except any that the journal had refused.";
+            if (IsPaused) yield return RestoreChoices.PauseText;
+        }
+    }
 
     /// <summary>Whether the new cluster replaces the one that wrote the backups.</summary>
     public bool KeepsName => Identity.Cluster == Source;

@@ -22,6 +22,8 @@ internal sealed class TargetRestore
     private readonly BackupCatalogue[] _others;
     private readonly IReadOnlyList<RestorePlan> _plans;
     private readonly List<string> _planWarnings = [];
+    private BackupPosition? _end;
+    private LaterErases? _erases;
 
     /// <summary>Plans the restore, and writes nothing.</summary>
     /// <param name="target">The target.</param>
@@ -52,6 +54,12 @@ internal sealed class TargetRestore
     /// </summary>
     public ClusterId? Cluster { get; init; }
 
+    /// <summary>What happens to a journal.</summary>
+    public RestoreChoices Choices { get; init; }
+
+    /// <summary>A folder for temporary files; null for the system's default.</summary>
+    public string? Scratch { get; init; }
+
     /// <summary>The settings of the new log.</summary>
     public LogSettings Settings { get; init; } = new();
 
@@ -67,41 +75,57 @@ internal sealed class TargetRestore
     /// <exception cref="UnusableLogException">A full backup has an unknown format.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     /// <exception cref="DiskException">A disk failed.</exception>
+    /// <exception cref="OperationRefusedException">There are later erases, and no choice.</exception>
     public RestoredGroup WriteTo(IDisk log, IDisk snapshots, ServerId server, CancellationToken cancellation)
     {
         List<Exception> failures = [];
-        foreach (var plan in _plans)
+        var (plan, backup) = FetchBest(snapshots, failures, cancellation);
+        var identity = new LogIdentity(Cluster ?? backup.Cluster, _catalogue.Group, server);
+        var (keepsName, isJournal) = (identity.Cluster == backup.Cluster, backup.IsJournal);
+        var erases = isJournal ? FindErases(cancellation) : null;
+        var pause = isJournal ? Choices.PauseOf(keepsName) : null;
+        Restoration.WriteState(backup, snapshots, identity);
+        snapshots.Delete(RestoreDirectory.DownloadName);
+
+        var appended = erases?.Repeat(Scratch, cancellation) ?? [];
+        if (pause is not null) appended.Add(pause.Value);
+        var reader = new PlanReader(_target, plan);
+        var last = ReadLog(
+            plan, reader,
+            entries => Restoration.WriteLog(log, identity, plan.Full.Last, entries, appended, Settings),
+            cancellation);
+        List<string> warnings = [.. _planWarnings, .. CheckTimes(reader.Steps, cancellation)];
+        if (erases is { HasGap: true })
+            warnings.Add(
+                "A part of the log after that moment is missing or damaged. If it had erases, their data is "
+                + "back, so repeat them from your own records.");
+
+        var predecessor = keepsName ? plan.Full.History.Founding : FoundingId.None;
+        var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
+        Restoration.WriteNote(snapshots, new RestoreNote(last, predecessor, [.. earlier]), appended);
+        return new RestoredGroup(identity, plan, last, failures.ConvertAll(failure => failure.Message))
         {
-            if (Fetch(plan.Full, snapshots, failures, cancellation) is not { } backup) continue;
+            Source = backup.Cluster,
+            LastWrite = reader.LastWrite,
+            Warnings = warnings,
+            IsPaused = pause is not null,
+            LaterErases = erases?.Count ?? 0,
+        };
+    }
 
-            var identity = new LogIdentity(Cluster ?? backup.Cluster, _catalogue.Group, server);
-            Restoration.WriteState(backup, snapshots, identity);
-            snapshots.Delete(RestoreDirectory.DownloadName);
-            var reader = new PlanReader(_target, plan);
-            var last = ReadLog(
-                plan, reader,
-                entries => Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings),
-                cancellation);
-            var warnings = CheckTimes(reader.Steps, cancellation);
+    /// <summary>Passes on the full backup and the entries after it. The disk gets the backup's copy.</summary>
+    public T Read<T>(IDisk scratch, Func<Backup, IEnumerable<LogEntry>, T> consume, CancellationToken cancellation)
+    {
+        var (plan, backup) = FetchBest(scratch, failures: [], cancellation);
+        return ReadLog(plan, new PlanReader(_target, plan), entries => consume(backup, entries), cancellation);
+    }
 
-            var keepsName = identity.Cluster == backup.Cluster;
-            var predecessor = keepsName ? plan.Full.History.Founding : FoundingId.None;
-            var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
-            Restoration.WriteNote(snapshots, new RestoreNote(last, predecessor, [.. earlier]));
-            return new RestoredGroup(identity, plan, last, failures.ConvertAll(failure => failure.Message))
-            {
-                Source = backup.Cluster,
-                LastWrite = reader.LastWrite,
-                Warnings = [.. _planWarnings, .. warnings],
-            };
-        }
-
-        var facts = $"Group {_catalogue.Group} has no usable full backup for this moment. "
-            + $"{string.Join(' ', failures.Select(failure => failure.Message))} "
-            + AdviceOn(_catalogue, cancellation).Without([.. EarlierEnd(), .. LaterFullBackup()], _goal);
-        throw failures.Exists(failure => failure is BackupTargetException)
-            ? new BackupTargetException(facts)
-            : new UnusableBackupException(facts);
+    /// <summary>Refuses before the download what <see cref="WriteTo"/> would refuse after it.</summary>
+    /// <exception cref="OperationRefusedException">A journal has later erases, and no choice.</exception>
+    public void RequireChoice(CancellationToken cancellation)
+    {
+        if (Choices.RepeatsErases is null && _goal is not RestoreGoal.Latest && LooksLikeJournal(cancellation))
+            FindErases(cancellation);
     }
 
     /// <summary>Reads the log as a restore does, but no full backup, and writes nothing.</summary>
@@ -110,10 +134,12 @@ internal sealed class TargetRestore
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public BackupPosition CheckLog(CancellationToken cancellation)
     {
+        if (_end is not null) return _end;
+
         var reader = new PlanReader(_target, _plans[0]);
         ReadLog(_plans[0], reader, entries => entries.LongCount(), cancellation);
         CheckTimes(reader.Steps, cancellation);
-        return _plans[0].Full.Position with { Index = reader.Reached };
+        return _end = _plans[0].Full.Position with { Index = reader.Reached };
     }
 
     /// <summary>
@@ -205,6 +231,50 @@ internal sealed class TargetRestore
     private IEnumerable<BackupPosition> LaterFullBackup() => _catalogue.RestorableRuns
         .SelectMany(run => run.FullBackups).SkipWhile(full => full != _plans[0].Full).Skip(1)
         .Select(full => full.Position).Take(1);
+
+    private bool LooksLikeJournal(CancellationToken cancellation)
+    {
+        try
+        {
+            var start = new byte[SnapshotFileHeader.FixedBytes];
+            using var content = _target.Open(_plans[0].Full.Path, cancellation);
+            content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+            return SnapshotFileHeader.KindIn(start) == StateKind.Journal;
+        }
+        catch (BackupTargetException)
+        {
+            return false;   // The download tells.
+        }
+    }
+
+    /// <returns>Null if a journal's restore need not look for erases.</returns>
+    private LaterErases? FindErases(CancellationToken cancellation)
+    {
+        if (Choices.RepeatsErases == false || _goal is RestoreGoal.Latest) return null;
+
+        _erases ??= new LaterErases(_target, _catalogue, CheckLog(cancellation), cancellation);
+        if (_erases.Count == 0 || Choices.RepeatsErases is not null) return _erases;
+
+        throw new OperationRefusedException(
+            $"The backups of group {_catalogue.Group} have erases of {_erases.Count} "
+            + $"{(_erases.Count == 1 ? "id" : "ids")} after that moment, and the restore would bring their data "
+            + $"back. Nothing was restored. To erase them again, choose {RestoreChoices.Repeat}. To get their "
+            + $"data back, choose {RestoreChoices.Undo}. Give the choice to the flag --later-erases, or to the "
+            + "setting backup.later-erases.");
+    }
+
+    private (RestorePlan, Backup) FetchBest(IDisk disk, List<Exception> failures, CancellationToken cancellation)
+    {
+        foreach (var plan in _plans)
+            if (Fetch(plan.Full, disk, failures, cancellation) is { } backup) return (plan, backup);
+
+        var facts = $"Group {_catalogue.Group} has no usable full backup for this moment. "
+            + $"{string.Join(' ', failures.Select(failure => failure.Message))} "
+            + AdviceOn(_catalogue, cancellation).Without([.. EarlierEnd(), .. LaterFullBackup()], _goal);
+        throw failures.Exists(failure => failure is BackupTargetException)
+            ? new BackupTargetException(facts)
+            : new UnusableBackupException(facts);
+    }
 
     private Backup? Fetch(
         FullBackupName full, IDisk snapshots, List<Exception> failures, CancellationToken cancellation)

@@ -20,6 +20,15 @@ internal sealed record RestoreNote(EntryId Last, FoundingId Predecessor, IReadOn
 
     private const int BytesMax = 1024 * 1024;
 
+    /// <summary>
+    /// A bit for each kind of command that the restore has appended, stored as the record's kind. Restores
+    /// with different choices have different entries under the same ids, so they must not elect each other.
+    /// </summary>
+    public byte Appended { get; init; }
+
+    public bool AppendsOnlyPause => Appended is 1 << (int)LeaderCommandKind.PauseRestored
+        or 1 << (int)LeaderCommandKind.PauseCopy;
+
     /// <returns>Null if the file is missing or damaged.</returns>
     public static RestoreNote? Find(IDisk snapshots)
     {
@@ -34,7 +43,7 @@ internal sealed record RestoreNote(EntryId Last, FoundingId Predecessor, IReadOn
             .. record[header.PayloadOffset..header.RecordBytes].Chunk(sizeof(long))
                 .Select(bytes => new FoundingId(BinaryPrimitives.ReadInt64LittleEndian(bytes))),
         ];
-        return new RestoreNote(header.Id, ids[0], ids[1..]);
+        return new RestoreNote(header.Id, ids[0], ids[1..]) { Appended = header.Kind };
     }
 
     /// <summary>The new cluster's founding id, from a random one.</summary>
@@ -50,7 +59,7 @@ internal sealed record RestoreNote(EntryId Last, FoundingId Predecessor, IReadOn
             BinaryPrimitives.WriteInt64LittleEndian(payload.AsSpan(i * sizeof(long)), ids[i].Value);
 
         using var file = snapshots.Create(Name);
-        file.Write(0, RecordCodec.Encode(Last, kind: 0, payload));
+        file.Write(0, RecordCodec.Encode(Last, Appended, payload));
         file.Sync();
     }
 }

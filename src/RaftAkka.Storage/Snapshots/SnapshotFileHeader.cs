@@ -132,6 +132,10 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
             ? new ClusterId(name)
             : null;
 
+    /// <summary>The kind in the first <see cref="FixedBytes"/> of a file; unknown if they are damaged.</summary>
+    public static StateKind KindIn(ReadOnlySpan<byte> start) =>
+        ClusterIn(start) is null ? StateKind.Unknown : ReadLabel(start[LabelOffset..]).Kind;
+
     // Earlier releases verify a file by encoding its header again, without the label. So the label must not
     // change the file's checksum. A CRC is linear: bytes that are followed by their own share of it count
     // like zeros. Damage to those bytes still changes the CRC.

@@ -32,6 +32,7 @@ internal static class BackupsCheckVerb
             var restore = new DirectoryRestore(target)
             {
                 Goal = result.GetValue(goal),
+                Choices = RestoreChoices.Unchanged,
                 Progress = BackupsVerbs.Progress(console),
                 RequireAllGroups = new MissingGroups(target).Refuse,
             };

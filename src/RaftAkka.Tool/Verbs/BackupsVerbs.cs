@@ -60,6 +60,7 @@ internal static class BackupsVerbs
         {
             console.Warn([.. group.Skipped, .. group.Warnings]);
             console.Error.WriteLine($"ok, {place} contains {group}");
+            foreach (var effect in group.Effects) console.Error.WriteLine(effect);
         }
 
         WritePosition(restored, console.Error);

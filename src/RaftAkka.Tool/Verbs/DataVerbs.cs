@@ -111,7 +111,7 @@ internal static class DataVerbs
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };
-        var goal = BackupsVerbs.GoalOption();
+        var (goal, choices) = (BackupsVerbs.GoalOption(), new RestoreOptions());
         var verb = new Verb(
             "restore",
             RestoreDescription,
@@ -119,7 +119,7 @@ internal static class DataVerbs
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")
         {
-            file, data, cluster, id, group, goal,
+            file, data, cluster, id, group, goal, choices.Paused, choices.LaterErases,
         };
         verb.SetAction(result =>
         {
@@ -130,7 +130,7 @@ internal static class DataVerbs
                     {
                         Goal = result.GetValue(goal), Group = result.GetValue(group), Cluster = result.GetValue(cluster),
                         FoldersOf = GroupFolders.Of, RequireAllGroups = new MissingGroups(target).Refuse,
-                        Progress = BackupsVerbs.Progress(console),
+                        Progress = BackupsVerbs.Progress(console), Choices = choices.OfTarget(result),
                     });
 
             BackupsVerbs.RequireOptionsOfFile(result.GetRequiredValue(file), result.GetValue(cluster), result.GetValue(goal));
@@ -138,7 +138,7 @@ internal static class DataVerbs
             using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
             RestoreFile(
                 ofEtcd?.File ?? result.GetRequiredValue(file), result.GetRequiredValue(data), name, server,
-                result.GetValue(group), console);
+                result.GetValue(group), choices.OfFile(result), console);
             if (name is null) console.Error.WriteLine(BackupsVerbs.NextSteps("raftakka"));
             return ExitCode.Done;
         });
@@ -147,15 +147,19 @@ internal static class DataVerbs
 
     /// <summary>Restores a file into the directory of one group, and reports that.</summary>
     public static void RestoreFile(
-        string file, string directory, ClusterId? cluster, ServerId server, GroupName? group, ToolConsole console)
+        string file, string directory, ClusterId? cluster, ServerId server, GroupName? group, RestoreChoices choices,
+        ToolConsole console)
     {
-        var restored = Restoration.Run(file, directory, cluster, server, group);
+        var restored = Restoration.Run(file, directory, cluster, server, group, choices);
         using var snapshots = ReadOnlyDisk.Unlocked(Path.Combine(directory, SnapshotFileNames.Directory));
         var end = OffsetMarker.Find(snapshots);
         console.Warn(WarningsOfJournalsAbove(Path.GetFullPath(directory)));
         console.Error.WriteLine(
             $"ok, {directory} contains the data of server {server} of cluster {cluster ?? StoredIdentity.In(directory)!.Cluster}, "
             + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
+        if (choices.PauseOf(keepsName: cluster is null) is not null
+            && StateLabel.OfNewest(snapshots, StoredIdentity.In(directory)!).Kind == StateKind.Journal)
+            console.Error.WriteLine(RestoreChoices.PauseText);
     }
 
     // No refusal, because the journals of one application may be inside each other.

@@ -169,12 +169,10 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
                 return [];
 
             case EntryKind.LeaderCommand:
-                var (kind, number) = LeaderCommand.Decode(entry.Payload.Span) ?? throw Undecodable(entry);
-                _machine.Apply(new(entry.Index, default, default, entry.Payload)
-                {
-                    IsFromLeader = true,
-                    LossTime = kind == LeaderCommandKind.SkipRevisions ? number : null,
-                });
+                var own = LeaderCommand.Decode(entry.Payload.Span) ?? throw Undecodable(entry);
+
+                // A restore takes an empty backup without a label for a journal's.
+                if (!own.IsFromRestore || features.Journal is not null) _machine.Apply(own.AsCommitted(entry));
                 return [];
 
             case EntryKind.Clock:

@@ -259,10 +259,21 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// The name of another cluster whose backups <see cref="BackupRestore"/> may take, as in a rehearsal.
-    /// Default: none. Then <c>latest</c> takes only backups with the name in <see cref="Cluster"/>, and a
-    /// time or a position also takes those of another cluster, with a warning.
+    /// Default: none, and it takes only backups with the name in <see cref="Cluster"/>.
     /// </summary>
     public string? BackupSourceCluster { get; init; }
+
+    /// <summary>
+    /// Whether a journal starts with its messages, reminders and projections paused after <see
+    /// cref="BackupRestore"/> has restored it. One from another cluster's backups always does. Default false.
+    /// </summary>
+    public bool BackupRestorePaused { get; init; }
+
+    /// <summary>
+    /// What <see cref="BackupRestore"/> does with a journal's erases after the restored moment: <c>repeat</c>
+    /// or <c>undo</c> them. Default: none, and a restore that has such erases is refused.
+    /// </summary>
+    public string? BackupLaterErases { get; init; }
 
     /// <summary>Whether <see cref="BackupRestore"/> is a time or a position, and not <c>latest</c>.</summary>
     internal bool RestoresToPast =>

@@ -1,3 +1,5 @@
+using RaftAkka.Operations;
+
 namespace RaftAkka.Settings;
 
 /// <summary>The command that restores what a server's settings would, as the operator can type it.</summary>
@@ -14,6 +16,9 @@ internal static class RestoreCommand
         ];
         if (settings.RestoresToPast) words.AddRange(["--to", settings.BackupRestore!]);
         if (group.NewName is { } name) words.AddRange(["--cluster", name.Value]);
+        if (group.Choices.Pauses == true) words.Add("--paused");
+        if (group.Choices.RepeatsErases is { } repeats)
+            words.AddRange(["--later-erases", repeats ? RestoreChoices.Repeat : RestoreChoices.Undo]);
         return string.Join(' ', words.Select(ForShell));
     }
 

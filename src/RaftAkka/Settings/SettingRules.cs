@@ -26,6 +26,10 @@ internal static class SettingRules
             : [$"{name} is '{text}'; expected 1 to {Names.LengthMax} letters, digits, dots, dashes or "
                 + $"underscores.{Quotes.NoteOn(text)}"];
 
+    public static IEnumerable<string> LaterErases(string? choice, string name) => If(
+        choice is not (null or Operations.RestoreChoices.Repeat or Operations.RestoreChoices.Undo),
+        () => $"{name} is '{choice}'; expected repeat or undo.");
+
     public static IEnumerable<string> Duration(TimeSpan duration, string name) => If(
         duration <= TimeSpan.Zero || duration > DurationMax,
         () => $"{name} is {Units.Duration(duration)}; expected more than 0 and at most {Units.Duration(DurationMax)}.");

@@ -98,6 +98,10 @@ internal static class SettingTables
         .Add("backup.source-cluster", s => s.BackupSourceCluster,
             (s, x) => s with { BackupSourceCluster = x },
             (reader, key, _) => reader.Text(key), SettingRules.OptionalName)
+        .Add("backup.restore-paused", s => s.BackupRestorePaused, (s, x) => s with { BackupRestorePaused = x },
+            (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("backup.later-erases", s => s.BackupLaterErases, (s, x) => s with { BackupLaterErases = x },
+            (reader, key, _) => reader.Text(key), SettingRules.LaterErases)
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })

@@ -1,3 +1,4 @@
+using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Targets;
 
@@ -14,13 +15,14 @@ internal sealed record SiblingGroup(
     /// <summary>Its server's <see cref="RaftNodeSettings.BackupRestore"/>.</summary>
     public string? Restore { get; init; }
 
+    public RestoreChoices Choices { get; init; }
+
     public static SiblingGroup Of(RaftNodeSettings server) => new(
         server.Group, server.Server, server.DataDirectory,
-        server.RestoresToPast || !string.IsNullOrEmpty(server.BackupSourceCluster)
-            ? server.Cluster
-            : (ClusterId?)null)
+        string.IsNullOrEmpty(server.BackupSourceCluster) ? (ClusterId?)null : server.Cluster)
     {
         Restore = server.BackupRestore,
+        Choices = RestoreChoices.Of(server.BackupRestorePaused, server.BackupLaterErases),
     };
 
     /// <summary>A server's settings, with more siblings from among the servers of its node.</summary>

@@ -34,6 +34,7 @@ internal sealed record SettingSample(string Key, string Name, string Strong, str
         ["backup.restore"] = ("latest", "off"),
         ["initialize-until"] = ("2027-01-06", "2027-01-07"),
         ["backup.source-cluster"] = ("strong", "weak"),
+        ["backup.later-erases"] = ("repeat", "undo"),
         ["client.seeds"] = ("127.0.0.2:4051", "127.0.0.1:4051"),
         ["client.server-system"] = ("strong", "weak"),
         ["client.read-from"] = ("any", "leader"),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Backups;
@@ -49,6 +50,9 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
 
     public RaftClient Client(int server) => _hosts[server]!.Services.GetRequiredService<RaftClient>();
 
+    public Task<HealthReport> HealthAsync(int server) =>
+        _hosts[server]!.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+
     public KeyValueClient Store(int server = 0) => new(Client(server));
 
     /// <summary>The warnings and errors since the server's start.</summary>
@@ -87,6 +91,7 @@ internal sealed class BackedUpCluster(int size, bool listsMembers = false) : IAs
     {
         var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Development" });
         builder.Logging.AddProvider(new Warnings(_logs[server] = new()));
+        builder.Services.AddHealthChecks().AddRaft();
         More(builder.Services.AddPatience().AddRaft(options => Configure(options, server, target ?? Target)));
         return (_hosts[server] = builder.Build()).StartAsync();
     }

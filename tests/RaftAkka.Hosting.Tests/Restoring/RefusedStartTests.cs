@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Backups;
 using RaftAkka.KeyValue;
 using RaftAkka.Operations;
@@ -51,7 +52,7 @@ public sealed class RefusedStartTests
     }
 
     [Fact]
-    public async Task A_server_that_still_has_its_data_says_that_it_ignores_a_time()
+    public async Task A_server_that_still_has_its_data_serves_and_reports_that_it_ignores_a_time()
     {
         const string Ignored = "continues with that, and restores nothing";
         await using var cluster = new BackedUpCluster(1, listsMembers: true);
@@ -61,13 +62,16 @@ public sealed class RefusedStartTests
 
         await cluster.StopAsync(0);
         await cluster.StartAsync(0);
-        await cluster.LogsAsync(0, Ignored);
         Assert.NotNull(await cluster.Store().GetAsync("bad"));
+        var health = await cluster.HealthAsync(0);
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains(health.Entries.Values, check => $"{check.Description}".Contains(Ignored));
 
         await cluster.LoseAsync(0);
         await cluster.StartAsync(0);
         Assert.Null(await cluster.Store().GetAsync("bad"));
-        Assert.DoesNotContain(Ignored, cluster.Log(0));
+        health = await cluster.HealthAsync(0);
+        Assert.DoesNotContain(health.Entries.Values, check => $"{check.Description}".Contains(Ignored));
     }
 
     // A follower has such a directory while a restored leader sends it the log.

@@ -8,11 +8,9 @@ namespace RaftAkka.Hosting.Tests.Restoring;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class RehearsalTests
 {
-    private const string Warning = "has restored the backups of cluster shop";
-
     [Fact]
     [Needs(Need.LongRun)]
-    public async Task Without_a_source_cluster_only_a_time_restores_and_warns()
+    public async Task Only_a_source_cluster_lets_it_restore_them()
     {
         await using var cluster = new BackedUpCluster(1, listsMembers: true);
         await cluster.FoundAsync();
@@ -26,12 +24,10 @@ public sealed class RehearsalTests
         await cluster.LogsAsync(0, "set backup.source-cluster = shop");
 
         await RehearseAsync(cluster, time, source: null);
-        Assert.NotNull(await cluster.Store().GetAsync("order"));
-        await cluster.LogsAsync(0, Warning);
+        await cluster.LogsAsync(0, "set backup.source-cluster = shop");
 
         await RehearseAsync(cluster, time, source: "shop");
         Assert.NotNull(await cluster.Store().GetAsync("order"));
-        Assert.DoesNotContain(Warning, cluster.Log(0));
     }
 
     private static async Task RehearseAsync(BackedUpCluster cluster, string restore, string? source)

@@ -22,6 +22,18 @@ public sealed class LeaderCommandTests
     }
 
     [Theory]
+    [InlineData(3, ""), InlineData(4, ""), InlineData(5, "0102030405060708")]
+    public void The_commands_of_a_restore_keep_their_bytes(byte kind, string data)
+    {
+        var bytes = Convert.FromHexString($"{kind:x2}0100000000000000{data}");
+
+        var command = LeaderCommand.Decode(bytes)!.Value;
+
+        Assert.Equal((true, data), (command.IsFromRestore, Convert.ToHexString(command.Data.Span)));
+        Assert.Equal(bytes, command.Encode());
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("01" + "0100000000000000" + "00")]
     [InlineData("09" + "0100000000000000")]

@@ -29,6 +29,18 @@ public sealed class StateMachineTests
         Assert.Equal(1, Ask(library, new CountLoans()));
     }
 
+    [Fact]
+    public void A_machine_hears_of_a_loss_with_the_leaders_time()
+    {
+        var tickets = new Tickets();
+
+        IStateMachine machine = tickets;
+        machine.Apply(new CommittedCommand { LossTime = Noon.ToUnixTimeMilliseconds() * 1000 });
+
+        Assert.IsAssignableFrom<ILossAware>(machine);
+        Assert.Equal(Noon.ToUnixTimeSeconds(), tickets.State);
+    }
+
     // As when someone calls 'raftakka put' with the address of a typed cluster.
     [Fact]
     public void A_request_of_another_client_is_refused_and_does_not_stop_the_server()
@@ -162,5 +174,12 @@ public sealed class StateMachineTests
         public string? Query(WhoHas query) => State.GetValueOrDefault(query.Title)?.Reader;
 
         public int Query(CountLoans query) => State.Count;
+    }
+
+    private sealed class Tickets() : StateMachine<long, string, long>(0)
+    {
+        public override long Apply(string command, CommandContext context) => ++State;
+
+        protected override void OnLoss(CommandContext context) => State = context.Time.ToUnixTimeSeconds();
     }
 }

@@ -31,7 +31,7 @@ add_audit() {
   local app=$1 end_of_akka=$');\n\n// Events are stored under the name'
   cp "$here/Audit.cs" "$app"
   edit "$app/Program.cs" 'using RaftAkka.Hosting;' $'using RaftAkka.Cluster.Projections;\nusing RaftAkka.Hosting;'
-  edit "$app/Program.cs" "$end_of_akka" ".WithProjection<Sales>(\"sales\")$end_of_akka"
+  edit "$app/Program.cs" "$end_of_akka" ".WithProjection<Sales>(\"sales\", options => options.HasExternalEffects = false)$end_of_akka"
   edit "$app/Program.cs" 'app.Run();' $'app.MapAudit();\napp.Run();'
 }
 

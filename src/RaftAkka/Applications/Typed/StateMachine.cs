@@ -31,7 +31,7 @@ namespace RaftAkka.Typed;
 /// <typeparam name="TCommand">The type of the commands, often an abstract record with one subtype for each.</typeparam>
 /// <typeparam name="TResult">The type of their results.</typeparam>
 public abstract class StateMachine<TState, TCommand, TResult>
-    : IStateMachine, ICommandValidator, IStateDigest, IHasTypeWarnings, IKnowsCommandType
+    : IStateMachine, ICommandValidator, IStateDigest, ILossAware, IHasTypeWarnings, IKnowsCommandType
     where TState : notnull
 {
     // The simulator creates thousands of machines. The value is the mistake of a class, or null.
@@ -93,6 +93,16 @@ public abstract class StateMachine<TState, TCommand, TResult>
     /// </returns>
     public abstract TResult Apply(TCommand command, CommandContext context);
 
+    /// <summary>
+    /// Called after a restore or a forced recovery, before any new command. Clients may remember numbers, such
+    /// as ids, that the state has lost and must not give out again. The rules of <see cref="Apply"/> hold, and
+    /// a crash can cause a second call. By default, it does nothing.
+    /// </summary>
+    /// <param name="context">The new leader's time, and the place in the log.</param>
+    protected virtual void OnLoss(CommandContext context)
+    {
+    }
+
     string? ICommandValidator.Validate(ReadOnlySpan<byte> command)
     {
         if (!Envelope.TryUnwrap(command, out var body)) return null;   // The client gets a refusal as the result.
@@ -103,6 +113,12 @@ public abstract class StateMachine<TState, TCommand, TResult>
 
     ReadOnlyMemory<byte> IStateMachine.Apply(in CommittedCommand command)
     {
+        if (command.LossTime is { } time)
+        {
+            OnLoss(new(command.Index, DateTimeOffset.UnixEpoch.AddTicks(time * TimeSpan.TicksPerMicrosecond)));
+            return default;
+        }
+
         if (!Envelope.TryUnwrap(command.Body.Span, out var body)) return Envelope.Refusal;
 
         var result = Apply(Decode(body, command.Index), new CommandContext(command.Index, command.Time));
@@ -162,10 +178,11 @@ public abstract class StateMachine<TState, TCommand, TResult>
     private string? FindVaryingValue(Type machine)
     {
         Func<TCommand, CommandContext, TResult> apply = Apply;
+        Action<CommandContext> onLoss = OnLoss;
         var values = Types.Walk([typeof(TState), typeof(TCommand)], type => type.GenericTypeArguments)
             .Where(type => !type.IsOfDotNet());
         return new ReplayedCode(machine, values.Select(type => type.Assembly))
-            .FindVaryingValue([apply.Method], "Use context.Time, or put the value into the command.");
+            .FindVaryingValue([apply.Method, onLoss.Method], "Use context.Time, or put the value into the command.");
     }
 
     private void CheckInitialState()

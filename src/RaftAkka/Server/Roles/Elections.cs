@@ -30,6 +30,7 @@ internal sealed class Elections(
     // Restores of two times may begin with the same backup, so the last restored entry counts, too.
     private uint RestoredFrom => members.AwaitsBootstrap && snapshots.Newest is { } snapshot
         ? snapshot.Checksum ^ unchecked((uint)(server.State.Restored?.Last.Index.Value ?? 0))
+            ^ ((uint)(server.State.Restored?.Appended ?? 0) << 24)
         : 0;
 
     /// <inheritdoc cref="ElectionTimeouts.DrawBackoff"/>

@@ -50,12 +50,6 @@ internal static class StartTexts
         + $"own. For a rehearsal or a clone with the data of {source}, set backup.source-cluster = {source}. "
         + $"To replace that cluster, set cluster-id = {source}.";
 
-    public static string WereForeign(ClusterId source, RaftNodeSettings settings) =>
-        $"This server is of cluster {settings.Cluster}, but has restored the backups of cluster {source} "
-        + $"from {settings.BackupTarget}, because backup.restore is not latest. For a rehearsal or a clone, "
-        + $"backup.source-cluster = {source} avoids this warning. If you want no data of {source}, stop all "
-        + "servers of this cluster, move their data directories away, and correct backup.target.";
-
     public static string HasOtherData(string target) =>
         $"It bootstraps no cluster beside the backups in {target}, because its data was not restored from "
         + "there. If it is a restored file, give the cluster another target. If it is a part of what a "

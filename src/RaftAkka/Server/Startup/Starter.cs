@@ -63,6 +63,9 @@ internal sealed class Starter
     /// <summary>Whether the servers or their application may bootstrap without an operator.</summary>
     public bool HasPermit => _permit.IsValid(_server.CalendarTime);
 
+    /// <summary>Says that the settings ask for an earlier moment than the server has; or null.</summary>
+    public string? IgnoredRestore { get; private set; }
+
     private string Target => _server.Settings.BackupTarget!;
 
     private StartFacts Facts => new(_server.Id, Log, _peers)
@@ -81,7 +84,8 @@ internal sealed class Starter
         Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
         Siblings = _listings?.Last?.Siblings ?? [],
         Restore = _restore,
-        IsSourceForeign = _attempts?.OtherSource is { } source && !MayRestoreFrom(source),
+        IsSourceForeign = _attempts?.OtherSource is { } source
+            && source.Value != _server.Settings.BackupSourceCluster,
         HasRestoreFailed = _attempts?.Failure is not null,
     };
 
@@ -92,7 +96,7 @@ internal sealed class Starter
         if (Log == OwnLog.Restored && _server.Settings.Joins)
             _members.Assume(Members.ListedIn(_server.Settings));
         if (Log == OwnLog.OfCluster && _server.Settings.RestoresToPast)
-            _server.Events.Warn(LogId.RestoreIgnored, StartTexts.KeepsItsData(_server.Settings));
+            IgnoredRestore = StartTexts.KeepsItsData(_server.Settings);
     }
 
     /// <summary>Call regularly while the server looks for a cluster.</summary>
@@ -154,11 +158,6 @@ internal sealed class Starter
         _ => RestoreSetting.IfBackedUp,
     };
 
-    // "latest" stays in the settings for good, and is copied with them. A time is set for one restore.
-    private bool MayRestoreFrom(ClusterId other) => string.IsNullOrEmpty(_server.Settings.BackupSourceCluster)
-        ? _server.Settings.RestoresToPast
-        : _server.Settings.BackupSourceCluster == other.Value;
-
     private string? StepOf(StartFacts facts) => _server.Rules.Start(facts).Reason switch
     {
         StartReason.IsRestored when _members.Current.IsEmpty => StartTexts.AwaitsFounders,
@@ -209,9 +208,6 @@ internal sealed class Starter
         if (_attempts!.Advance() is not { } prepared || Decision.Action != StartAction.Restore) return;
 
         _server.Events.Warn(LogId.RestoredAtStart, prepared.Summary);
-        var own = _server.Settings;
-        if (prepared.Source != own.Cluster && prepared.Source.Value != own.BackupSourceCluster)
-            _server.Events.Warn(LogId.RestoredFromOtherCluster, StartTexts.WereForeign(prepared.Source, own));
         _attempts.Adopt();
         _server.Parts.Observer.Tell(new RestartAs(_server.Id, NewDisk: null));
     }

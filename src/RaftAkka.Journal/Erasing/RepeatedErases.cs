@@ -1,0 +1,55 @@
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Erasing;
+
+/// <summary>An erase that was requested after the moment of a restore.</summary>
+/// <param name="Request">The request, which the journal may have refused.</param>
+/// <param name="Offset">The offset of the id's last erase in a later state; 0 if there was none.</param>
+/// <param name="IsGone">Whether that state lacks the id. The erase of an id without events has no offset.</param>
+internal sealed record LaterErase(EraseWithRecipients Request, long Offset, bool IsGone);
+
+/// <summary>
+/// Repeats the erases that a restore would undo. An erase uses up an offset, which must not be that of a lost
+/// event. So they wait under the keys <c>r id</c> for the notice of the loss, which precedes every command.
+/// </summary>
+internal sealed class RepeatedErases(IStateWriter state, Counters counters, IdTable ids, Erasures erasures)
+{
+    private static ReadOnlySpan<byte> Prefix => "r"u8;
+
+    /// <summary>Keeps an erase for <see cref="OnLoss"/>, if it took effect.</summary>
+    public void Add(LaterErase later)
+    {
+        var erase = later.Request;
+        if (later.Offset <= counters.LastOffset && !(later.IsGone && ids.Find(erase.Id.Span) is not null))
+            return;
+
+        using var fields = new Packer();
+        fields.Number(erase.IsAggregate ? 1 : 0);
+        foreach (var recipient in erase.Recipients) fields.Text(recipient);
+        state.Put([.. Prefix, .. erase.Id.Span], fields.Written);
+    }
+
+    /// <summary>Erases each id completely, so that no query finds any of its events.</summary>
+    public void OnLoss()
+    {
+        var waiting = new List<(byte[] Key, byte[] Value)>();
+        using (var rows = state.Scan(Prefix, "s"u8))
+            while (rows.MoveNext()) waiting.Add((rows.Key.ToArray(), rows.Value.ToArray()));
+
+        foreach (var (key, value) in waiting)
+        {
+            var fields = new Unpacker(value);
+            var (isAggregate, recipients) = (fields.Number(1) == 1, new List<string>());
+            while (fields.HasMore) recipients.Add(Encoding.UTF8.GetString(fields.Bytes()));
+
+            state.Delete(key);
+            erasures.Repeat(new(key.AsMemory(Prefix.Length), recipients) { IsAggregate = isAggregate });
+            while (erasures.Continue() is not Done)
+            {
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using RaftAkka.Backups;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Sessions;
+using RaftAkka.Targets;
+
+namespace RaftAkka.Operations;
+
+/// <summary>The erases that a journal's backups have after a position, in any later history, too.</summary>
+internal sealed class LaterErases
+{
+    // By name, because the group of an application's leases has to ask as well, and has no journal.
+    private const string JournalType = "RaftAkka.Persistence.Storage.BackedUpErases, RaftAkka.Journal";
+
+    private readonly IJournalErases? _journal = Type.GetType(JournalType, throwOnError: false) is { } type
+        ? (IJournalErases?)Activator.CreateInstance(type)
+        : null;
+
+    private readonly IBackupTarget _target;
+    private readonly BackupCatalogue _catalogue;
+    private readonly List<Part> _parts = [];
+
+    /// <summary>Reads all of the log after a position.</summary>
+    /// <exception cref="OperationRefusedException">This program cannot read a journal's commands.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    public LaterErases(
+        IBackupTarget target, BackupCatalogue catalogue, BackupPosition after, CancellationToken cancellation)
+    {
+        (_target, _catalogue) = (target, catalogue);
+        LogRun? previous = null;
+        var histories = catalogue.Histories.SkipWhile(history => history.Id != after.History);
+        foreach (var run in histories.SelectMany(history => history.Runs))
+        {
+            var restored = run.History == after.History ? after.Index!.Value : default;
+            if (run.Last.Index < restored) continue;
+
+            var reached = previous?.Last.Index ?? restored;
+            var founding = previous?.History.Founding ?? after.History.Founding;
+            HasGap |= run.History.Founding == founding && run.After > reached;
+            _parts.Add(Read(run, restored, cancellation));
+            previous = run;
+        }
+    }
+
+    /// <summary>The number of ids for which an erase was requested.</summary>
+    public int Count => _parts.SelectMany(part => part.Erases.Keys).Distinct().Count();
+
+    /// <summary>Whether a part of the later log is missing or damaged.</summary>
+    public bool HasGap { get; private set; }
+
+    /// <summary>
+    /// The commands that repeat the erases. A journal may refuse an erase, and only a replay shows that. So
+    /// this restores a later state into a temporary folder.
+    /// </summary>
+    /// <param name="scratch">The parent of that folder; null for the system's default.</param>
+    /// <param name="cancellation">Ends the replay.</param>
+    /// <exception cref="UnusableBackupException">No later state is restorable.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    public List<LeaderCommand> Repeat(string? scratch, CancellationToken cancellation)
+    {
+        List<LeaderCommand> commands = [];
+        List<RequestedErase> open = [];
+        try
+        {
+            foreach (var (run, erases, last) in _parts)
+            {
+                open.AddRange(erases.Values);
+                if (open is [] || run.FullBackups is []) continue;
+
+                var goal = new RestoreGoal.Position([run.PositionNear(last)]);
+                var later = new TargetRestore(_target, _catalogue, goal, cancellation: cancellation);
+                commands.AddRange(StateReplay.Run(later, _journal!.CreateMachine(), scratch, state =>
+                    open.ConvertAll(erase => new LeaderCommand(LeaderCommandKind.RepeatErase, Number: 1)
+                    {
+                        Data = _journal.Describe(erase, state),
+                    }), cancellation));
+                open.Clear();
+            }
+
+            return open is []
+                ? commands
+                : throw new UnusableBackupException("The log with some of them has no full backup.");
+        }
+        catch (UnusableBackupException e)
+        {
+            throw new UnusableBackupException(
+                "The restore cannot repeat the later erases, because it cannot tell which of them took "
+                + $"effect. To go on, choose {RestoreChoices.Undo}, and then erase those ids again from your "
+                + $"own records. The cause: {e.Message}");
+        }
+    }
+
+    private Part Read(LogRun run, LogIndex restored, CancellationToken cancellation)
+    {
+        var part = new Part(run, [], Last: default);
+        foreach (var name in run.Pieces.Where(name => name.HasEntries && name.Last.Index > restored))
+        {
+            foreach (var entry in EntriesOf(name, cancellation).Where(entry => entry.Index > restored))
+            {
+                if (entry.Kind != EntryKind.Commands || !CommandBatch.TryDecode(entry.Payload, out var batch))
+                    continue;
+
+                var journal = _journal ?? throw NeedsJournal();
+                foreach (var command in batch.OneByOne())
+                {
+                    if (journal.Find(command.Body) is not { } erase) continue;
+
+                    part.Erases[erase.Id] = erase;
+                    part = part with { Last = entry.Index };
+                }
+            }
+        }
+
+        return part;
+    }
+
+    // Damage is a usual reason to restore an earlier moment, so it must not prevent that.
+    private IEnumerable<LogEntry> EntriesOf(PieceName name, CancellationToken cancellation)
+    {
+        try
+        {
+            return BackupLog.ReadOrSuccessor(_target, name, name.After, cancellation).Entries;
+        }
+        catch (UnusableBackupException)
+        {
+            HasGap = true;
+            return [];
+        }
+    }
+
+    private OperationRefusedException NeedsJournal() => new(
+        $"Group {_catalogue.Group} is a journal, and this program cannot tell whether its writes after that "
+        + "moment have erased data. Nothing was changed. Restore it with raftakka-journal, and add --plain "
+        + $"for the same directory. Or add --later-erases {RestoreChoices.Undo}, which brings any such data "
+        + "back.");
+
+    /// <summary>The erases in an unbroken part of the log, and the entry with the last one.</summary>
+    private sealed record Part(LogRun Run, Dictionary<string, RequestedErase> Erases, LogIndex Last);
+}
