@@ -63,7 +63,7 @@ public sealed partial class KeyValueClient
     /// Sets how much history the store keeps, and how large it may get. Applies to all servers. With TLS, the client needs the role
     /// <c>admin</c>.
     /// </summary>
-    /// <param name="settings">The settings to change. Those that you have not set keep their current values.</param>
+    /// <param name="settings">The settings to change. Those that you have not set keep their values.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="ArgumentException">A setting is negative, or none is set.</exception>
@@ -75,11 +75,16 @@ public sealed partial class KeyValueClient
             throw new ArgumentException($"A setting is negative: {settings}. Nothing was sent.", nameof(settings));
         if (settings.SetsNone)
             throw new ArgumentException(
-                "No setting is set, so nothing would change. Nothing was sent. To return to a default, set that value.",
+                "No setting is set, so nothing would change. Nothing was sent. To return to a default, "
+                + "set that value.",
                 nameof(settings));
 
         if (!settings.SetsAll)
-            settings = settings.Over((await StatusAsync(timeout, cancellationToken).ConfigureAwait(false)).Settings);
+        {
+            var status = await StatusAsync(timeout, cancellationToken).ConfigureAwait(false);
+            settings = settings.Over(status.Settings);
+        }
+
         var reply = await _raft.ExecuteAsync(Request.Configure(settings), timeout, cancellationToken).ConfigureAwait(false);
         _ = ReplyReader.Revision(Done(reply, "new settings")) ?? throw NoAnswerTo("new settings");
     }

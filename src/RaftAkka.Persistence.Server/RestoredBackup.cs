@@ -18,7 +18,8 @@ internal sealed class RestoredBackup : IDisposable
 
     public string CopyPath => _copy.FullName;
 
-    public static bool IsIn(DataReport data) => data is { JournalEnd: not null, Members: null, Snapshots: [_] }
+    public static bool IsIn(DataReport data) =>
+        data is { JournalEnd: not null, Members: null, Snapshots: [_] }
         && (data.Last == data.Base || HasOnlyPause(data));
 
     /// <summary>A client of the copy. It refuses changes, which would vanish with the copy.</summary>
@@ -35,7 +36,8 @@ internal sealed class RestoredBackup : IDisposable
     // A file under a new name has no note, and is always paused.
     private static bool HasOnlyPause(DataReport data)
     {
-        using var snapshots = ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
+        using var snapshots =
+            ReadOnlyDisk.Unlocked(Path.Combine(data.Directory, SnapshotFileNames.Directory));
         return data.Last.Index == data.Base.Index.Next
             && RestoreNote.Find(snapshots) is null or { AppendsOnlyPause: true };
     }

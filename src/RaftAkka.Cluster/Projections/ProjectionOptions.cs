@@ -61,7 +61,8 @@ public sealed record ProjectionOptions
 
     /// <summary>
     /// Whether the handler changes anything outside the journal, such as a database. If so, the health check
-    /// is degraded after a restore or a forced recovery, until you reset or resume the projection. Default true.
+    /// is degraded after a restore or a forced recovery, until you reset or resume the projection.
+    /// Default true.
     /// </summary>
     public bool HasExternalEffects { get; set; } = true;
 

@@ -41,7 +41,7 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
-    /// <summary>Whether a journal below feature level 7 has told a worker of a loss, and forgotten it.</summary>
+    /// <summary>Whether a journal below level 7 has told a worker of a loss, and forgotten it.</summary>
     public bool HasTakenLoss { get; set; }
 
     /// <summary>Whether the catalog lets it run; null in the simulator.</summary>

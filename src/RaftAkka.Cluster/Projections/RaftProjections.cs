@@ -130,8 +130,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 : null;
             if (rollout is not null) return HealthCheckResult.Degraded($"{rollout} {Describe(status)}");
 
-            if (await FindRestoreAsync(status, monitor?.Plan, limit.Token).ConfigureAwait(false) is { } restore)
-                return HealthCheckResult.Degraded($"{Describe(status)} {restore}");
+            var restore = await FindRestoreAsync(status, monitor?.Plan, limit.Token).ConfigureAwait(false);
+            if (restore is not null) return HealthCheckResult.Degraded($"{Describe(status)} {restore}");
 
             var isLate = status.Lag > (monitor?.Plan.Options ?? new()).MaxLag;
             return isLate || status.IsPaused || status.Failures.Count > 0
@@ -227,7 +227,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 : "");
 
     // A paused projection gets no advice to resume it, because it may be that of a copy.
-    private async Task<string?> FindRestoreAsync(ProjectionStatus status, ProjectionPlan? plan, CancellationToken token)
+    private async Task<string?> FindRestoreAsync(
+        ProjectionStatus status, ProjectionPlan? plan, CancellationToken token)
     {
         if (status.IsPaused)
             return await Journal.QueryIfKnownAsync(new ReadDeliveries(), token).ConfigureAwait(false)
@@ -238,7 +239,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             return null;
 
         return "The journal was restored or recovered, so what the projection has written elsewhere may "
-            + $"include lost events. To rebuild that, run 'raftakka-journal projections reset {status.Name}'. "
+            + "include lost events. To rebuild that, run "
+            + $"'raftakka-journal projections reset {status.Name}'. "
             + (plan.HasTakenLoss
                 ? "Either way, a restart of this instance ends this warning."
                 : $"To keep it, run 'raftakka-journal projections resume {status.Name}'.");

@@ -59,7 +59,7 @@ internal sealed class Erasures(
         return Done.Instance;
     }
 
-    /// <summary>Erases an id again after a restore. Pending messages to it neither stop that nor go.</summary>
+    /// <summary>Erases an id again after a restore. Pending messages to it stay.</summary>
     public void Repeat(EraseWithRecipients erase)
     {
         _recipients.Remove(erase.Recipients, dropsMessages: false);

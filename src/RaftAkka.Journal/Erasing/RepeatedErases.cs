@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Erasing;
 /// <summary>An erase that was requested after the moment of a restore.</summary>
 /// <param name="Request">The request, which the journal may have refused.</param>
 /// <param name="Offset">The offset of the id's last erase in a later state; 0 if there was none.</param>
-/// <param name="IsGone">Whether that state lacks the id. The erase of an id without events has no offset.</param>
+/// <param name="IsGone">Whether that state lacks the id. An id without events may leave no offset.</param>
 internal sealed record LaterErase(EraseWithRecipients Request, long Offset, bool IsGone);
 
 /// <summary>

@@ -24,7 +24,8 @@ internal sealed class BackedUpErases : IJournalErases
         {
             EraseId old => new EraseWithRecipients(old.Id, []),
             EraseWithRecipients own => own,
-            StoreAndErase write => new EraseWithRecipients(write.Id, [write.Recipient]) { IsAggregate = true },
+            StoreAndErase write =>
+                new EraseWithRecipients(write.Id, [write.Recipient]) { IsAggregate = true },
             _ => null,
         };
         return erase is null ? null : new(Convert.ToBase64String(erase.Id.Span), erase.Encode());

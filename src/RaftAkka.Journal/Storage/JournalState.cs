@@ -120,8 +120,8 @@ internal sealed class JournalState
     }
 
     /// <summary>
-    /// Applies a command that a restore has appended to the log. It adopts feature level 7, even if the servers
-    /// hold that back, because release 0.8.0 would ignore a pause.
+    /// Applies a command that a restore has appended to the log. It adopts feature level 7, even if the
+    /// servers hold that back, because release 0.8.0 would ignore a pause.
     /// </summary>
     public void OnRestored(LeaderCommand command)
     {

@@ -20,7 +20,11 @@ public sealed record KeyValueSettings
     /// <summary>
     /// The minimum age of a change that is dropped, by the time of the leaders that wrote the commands. Default: 10 minutes.
     /// </summary>
-    public TimeSpan HistoryAge { get => _historyAge ?? TimeSpan.FromMinutes(10); init => _historyAge = value; }
+    public TimeSpan HistoryAge
+    {
+        get => _historyAge ?? TimeSpan.FromMinutes(10);
+        init => _historyAge = value;
+    }
 
     /// <summary>The number of latest revisions that are kept, however old they are. Default: 10,000.</summary>
     public long HistoryRevisions { get => _historyRevisions ?? 10_000; init => _historyRevisions = value; }
@@ -29,7 +33,11 @@ public sealed record KeyValueSettings
     /// The maximum size of the history, in bytes. A change takes about 80 bytes, its key, and the value before it. Default: 16
     /// MiB.
     /// </summary>
-    public long HistoryBytesMax { get => _historyBytesMax ?? 16 * 1024 * 1024; init => _historyBytesMax = value; }
+    public long HistoryBytesMax
+    {
+        get => _historyBytesMax ?? 16 * 1024 * 1024;
+        init => _historyBytesMax = value;
+    }
 
     /// <summary>
     /// The maximum size of all keys, values and history, in bytes. Beyond it, requests that add data fail with <see
@@ -48,12 +56,14 @@ public sealed record KeyValueSettings
     internal bool IsValid =>
         HistoryAge >= TimeSpan.Zero && HistoryRevisions >= 0 && HistoryBytesMax >= 0 && StoreBytesMax >= 0;
 
-    internal bool SetsAll => (_historyAge, _historyRevisions, _historyBytesMax, _storeBytesMax) is ({ }, { }, { }, { });
+    internal bool SetsAll =>
+        (_historyAge, _historyRevisions, _historyBytesMax, _storeBytesMax) is ({ }, { }, { }, { });
 
     internal bool SetsNone =>
         (_historyAge, _historyRevisions, _historyBytesMax, _storeBytesMax) is (null, null, null, null);
 
-    private (TimeSpan, long, long, long) Values => (HistoryAge, HistoryRevisions, HistoryBytesMax, StoreBytesMax);
+    private (TimeSpan, long, long, long) Values =>
+        (HistoryAge, HistoryRevisions, HistoryBytesMax, StoreBytesMax);
 
     /// <summary>Compares the values, whether they were set or are defaults.</summary>
     public bool Equals(KeyValueSettings? other) => Values == other?.Values;

@@ -27,7 +27,8 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     /// <param name="choices">What happens to the journal.</param>
     /// <param name="stop">Interrupts the restore.</param>
     public void FromTarget(
-        string location, ClusterId? cluster, RestoreGoal? goal, RestoreChoices choices, CancellationToken stop)
+        string location, ClusterId? cluster, RestoreGoal? goal, RestoreChoices choices,
+        CancellationToken stop)
     {
         using var target = BackupsVerbs.Open(location, console.Error.WriteLine);
         var catalogues = DirectoryRestore.CataloguesOf(target, only: null, stop);

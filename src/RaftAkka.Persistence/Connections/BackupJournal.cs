@@ -44,9 +44,10 @@ internal static class BackupJournal
     private static void Restore(string backup, string directory, CancellationToken token)
     {
         var (cluster, server) = (new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId));
+        var unchanged = RestoreChoices.Unchanged;
         if (File.Exists(backup))
         {
-            Restoration.Run(backup, directory, cluster, server, choices: RestoreChoices.Unchanged);
+            Restoration.Run(backup, directory, cluster, server, choices: unchanged);
             return;
         }
 
@@ -63,7 +64,7 @@ internal static class BackupJournal
                 $"{target.Location} has backups of the groups {string.Join(" and ", groups)}, and not of "
                 + "exactly one journal. Name a backup file of the journal instead.");
 
-        new DirectoryRestore(target) { Group = journal, Cluster = cluster, Choices = RestoreChoices.Unchanged }
+        new DirectoryRestore(target) { Group = journal, Cluster = cluster, Choices = unchanged }
             .Run(directory, server, token);
     }
 

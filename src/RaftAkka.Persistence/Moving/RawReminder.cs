@@ -110,7 +110,12 @@ internal sealed record RawPauses(bool All, string[] Classes, string[] Projection
     public static RawPauses Of(Pauses pauses) =>
         new(pauses.IsAll, [.. pauses.Classes], [.. pauses.Projections])
         {
-            Cause = pauses.Cause switch { PauseCause.Restore => "restore", PauseCause.Copy => "copy", _ => null },
+            Cause = pauses.Cause switch
+            {
+                PauseCause.Restore => "restore",
+                PauseCause.Copy => "copy",
+                _ => null,
+            },
         };
 
     /// <exception cref="InvalidDataException">The journal cannot keep it as it is.</exception>

@@ -69,9 +69,10 @@ internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Numbe
     /// <returns>Null unless the bytes are exactly one valid command.</returns>
     public static LeaderCommand? Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < Bytes || !Enum.IsDefined((LeaderCommandKind)bytes[0])
-            || BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]) is not (> 0 and <= NumberMax and var number))
-            return null;
+        if (bytes.Length < Bytes || !Enum.IsDefined((LeaderCommandKind)bytes[0])) return null;
+
+        var number = BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]);
+        if (number is <= 0 or > NumberMax) return null;
 
         var command = new LeaderCommand((LeaderCommandKind)bytes[0], number);
         var rest = bytes[Bytes..];

@@ -55,7 +55,7 @@ internal sealed class DirectoryRestore(IBackupTarget target)
 
     /// <summary>No node uses any of the groups until all are written.</summary>
     /// <returns>Each group with its directory.</returns>
-    /// <exception cref="OperationRefusedException">A directory is not empty, or a choice is missing.</exception>
+    /// <exception cref="OperationRefusedException">A directory has data, or a choice is missing.</exception>
     /// <exception cref="UnusableBackupException">The moment is missing, or an object is damaged.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     /// <exception cref="DiskException">A disk failed, or a node uses a directory.</exception>

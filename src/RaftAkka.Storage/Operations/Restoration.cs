@@ -72,7 +72,8 @@ internal static class Restoration
         LeaderCommand[] appended =
             backup.IsJournal && choices.PauseOf(keepsName: cluster is null) is { } pause ? [pause] : [];
         WriteLog(data, identity, restored.Last, entries: [], appended, settings);
-        if (cluster is null) WriteNote(snapshots, new(restored.Last, backup.Founding, [backup.Founding]), appended);
+        if (cluster is null)
+            WriteNote(snapshots, new(restored.Last, backup.Founding, [backup.Founding]), appended);
         directory.End();
         return restored;
     }
@@ -118,7 +119,8 @@ internal static class Restoration
         var last = journal.Contents.Last;
         foreach (var command in appended)
             journal.Append(LogEntry.Create(
-                new EntryId(last.Term, journal.Contents.Last.Index.Next), EntryKind.LeaderCommand, command.Encode()));
+                new EntryId(last.Term, journal.Contents.Last.Index.Next), EntryKind.LeaderCommand,
+                command.Encode()));
 
         journal.Sync();
         journal.Finish();

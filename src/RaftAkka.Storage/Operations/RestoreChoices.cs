@@ -2,7 +2,7 @@ using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Operations;
 
-/// <summary>What an operator decides about the restore of a journal. Other state machines ignore it.</summary>
+/// <summary>What an operator decides about the restore of a journal. Other machines ignore it.</summary>
 /// <param name="Pauses">
 /// Whether deliveries and projections start paused; null to pause them only under another cluster id.
 /// </param>
@@ -14,8 +14,8 @@ internal readonly record struct RestoreChoices(bool? Pauses = null, bool? Repeat
     public const string Repeat = "repeat";
     public const string Undo = "undo";
 
-    public const string PauseText = "Its messages, reminders and projections start paused, until you run "
-        + "'raftakka-journal messages resume'.";
+    public const string PauseText = "The journal's messages, reminders and projections start paused, until "
+        + "you run 'raftakka-journal messages resume'.";
 
     /// <summary>For a temporary copy that no application sees. It has exactly the backed-up state.</summary>
     public static RestoreChoices Unchanged => new(Pauses: false, RepeatsErases: false);

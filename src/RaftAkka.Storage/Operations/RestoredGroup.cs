@@ -33,8 +33,8 @@ internal sealed record RestoredGroup(
         get
         {
             if (LaterErases > 0)
-                yield return $"It repeats the later erases of {LaterErases} {(LaterErases == 1 ? "id" : "ids")}, "
-                    + "except any that the journal had refused.";
+                yield return $"It repeats the later erases of {LaterErases} "
+                    + $"{(LaterErases == 1 ? "id" : "ids")}, except any that the journal had refused.";
             if (IsPaused) yield return RestoreChoices.PauseText;
         }
     }

@@ -113,18 +113,21 @@ internal sealed class TargetRestore
         };
     }
 
-    /// <summary>Passes on the full backup and the entries after it. The disk gets the backup's copy.</summary>
-    public T Read<T>(IDisk scratch, Func<Backup, IEnumerable<LogEntry>, T> consume, CancellationToken cancellation)
+    /// <summary>Passes on the full backup and the entries after it. The disk gets the download.</summary>
+    public T Read<T>(
+        IDisk scratch, Func<Backup, IEnumerable<LogEntry>, T> consume, CancellationToken cancellation)
     {
         var (plan, backup) = FetchBest(scratch, failures: [], cancellation);
-        return ReadLog(plan, new PlanReader(_target, plan), entries => consume(backup, entries), cancellation);
+        var reader = new PlanReader(_target, plan);
+        return ReadLog(plan, reader, entries => consume(backup, entries), cancellation);
     }
 
     /// <summary>Refuses before the download what <see cref="WriteTo"/> would refuse after it.</summary>
     /// <exception cref="OperationRefusedException">A journal has later erases, and no choice.</exception>
     public void RequireChoice(CancellationToken cancellation)
     {
-        if (Choices.RepeatsErases is null && _goal is not RestoreGoal.Latest && LooksLikeJournal(cancellation))
+        if (Choices.RepeatsErases is null && _goal is not RestoreGoal.Latest
+            && LooksLikeJournal(cancellation))
             FindErases(cancellation);
     }
 
@@ -257,13 +260,14 @@ internal sealed class TargetRestore
 
         throw new OperationRefusedException(
             $"The backups of group {_catalogue.Group} have erases of {_erases.Count} "
-            + $"{(_erases.Count == 1 ? "id" : "ids")} after that moment, and the restore would bring their data "
-            + $"back. Nothing was restored. To erase them again, choose {RestoreChoices.Repeat}. To get their "
-            + $"data back, choose {RestoreChoices.Undo}. Give the choice to the flag --later-erases, or to the "
-            + "setting backup.later-erases.");
+            + $"{(_erases.Count == 1 ? "id" : "ids")} after that moment, and the restore would bring their "
+            + $"data back. Nothing was restored. To erase them again, choose {RestoreChoices.Repeat}. To get "
+            + $"their data back, choose {RestoreChoices.Undo}. Give the choice to the flag --later-erases, "
+            + "or to the setting backup.later-erases.");
     }
 
-    private (RestorePlan, Backup) FetchBest(IDisk disk, List<Exception> failures, CancellationToken cancellation)
+    private (RestorePlan, Backup) FetchBest(
+        IDisk disk, List<Exception> failures, CancellationToken cancellation)
     {
         foreach (var plan in _plans)
             if (Fetch(plan.Full, disk, failures, cancellation) is { } backup) return (plan, backup);

@@ -132,7 +132,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
             ? new ClusterId(name)
             : null;
 
-    /// <summary>The kind in the first <see cref="FixedBytes"/> of a file; unknown if they are damaged.</summary>
+    /// <summary>The kind in the first <see cref="FixedBytes"/> of a file; unknown after damage.</summary>
     public static StateKind KindIn(ReadOnlySpan<byte> start) =>
         ClusterIn(start) is null ? StateKind.Unknown : ReadLabel(start[LabelOffset..]).Kind;
 

@@ -147,19 +147,19 @@ internal static class DataVerbs
 
     /// <summary>Restores a file into the directory of one group, and reports that.</summary>
     public static void RestoreFile(
-        string file, string directory, ClusterId? cluster, ServerId server, GroupName? group, RestoreChoices choices,
-        ToolConsole console)
+        string file, string directory, ClusterId? cluster, ServerId server, GroupName? group,
+        RestoreChoices choices, ToolConsole console)
     {
         var restored = Restoration.Run(file, directory, cluster, server, group, choices);
         using var snapshots = ReadOnlyDisk.Unlocked(Path.Combine(directory, SnapshotFileNames.Directory));
         var end = OffsetMarker.Find(snapshots);
         console.Warn(WarningsOfJournalsAbove(Path.GetFullPath(directory)));
-        console.Error.WriteLine(
-            $"ok, {directory} contains the data of server {server} of cluster {cluster ?? StoredIdentity.In(directory)!.Cluster}, "
-            + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
         if (choices.PauseOf(keepsName: cluster is null) is not null
             && StateLabel.OfNewest(snapshots, StoredIdentity.In(directory)!).Kind == StateKind.Journal)
             console.Error.WriteLine(RestoreChoices.PauseText);
+        console.Error.WriteLine(
+            $"ok, {directory} contains the data of server {server} of cluster {cluster ?? StoredIdentity.In(directory)!.Cluster}, "
+            + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
     }
 
     // No refusal, because the journals of one application may be inside each other.

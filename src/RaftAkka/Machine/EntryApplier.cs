@@ -172,7 +172,8 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
                 var own = LeaderCommand.Decode(entry.Payload.Span) ?? throw Undecodable(entry);
 
                 // A restore takes an empty backup without a label for a journal's.
-                if (!own.IsFromRestore || features.Journal is not null) _machine.Apply(own.AsCommitted(entry));
+                if (!own.IsFromRestore || features.Journal is not null)
+                    _machine.Apply(own.AsCommitted(entry));
                 return [];
 
             case EntryKind.Clock:

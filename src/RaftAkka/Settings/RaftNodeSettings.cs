@@ -265,7 +265,7 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// Whether a journal starts with its messages, reminders and projections paused after <see
-    /// cref="BackupRestore"/> has restored it. One from another cluster's backups always does. Default false.
+    /// cref="BackupRestore"/> has restored it. One from another cluster's backups always does. Default off.
     /// </summary>
     public bool BackupRestorePaused { get; init; }
 

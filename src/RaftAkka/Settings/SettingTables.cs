@@ -98,7 +98,8 @@ internal static class SettingTables
         .Add("backup.source-cluster", s => s.BackupSourceCluster,
             (s, x) => s with { BackupSourceCluster = x },
             (reader, key, _) => reader.Text(key), SettingRules.OptionalName)
-        .Add("backup.restore-paused", s => s.BackupRestorePaused, (s, x) => s with { BackupRestorePaused = x },
+        .Add("backup.restore-paused", s => s.BackupRestorePaused,
+            (s, x) => s with { BackupRestorePaused = x },
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("backup.later-erases", s => s.BackupLaterErases, (s, x) => s with { BackupLaterErases = x },
             (reader, key, _) => reader.Text(key), SettingRules.LaterErases)

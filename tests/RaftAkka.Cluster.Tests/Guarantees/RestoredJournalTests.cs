@@ -17,7 +17,7 @@ using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Cluster.Tests.Guarantees;
 
-/// <summary>An embedded journal of the cluster "shop", with a projection that sends mail, is restored.</summary>
+/// <summary>An embedded journal of the cluster "shop", whose projection sends mail, is restored.</summary>
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class RestoredJournalTests : IDisposable
 {
@@ -153,7 +153,8 @@ public sealed class RestoredJournalTests : IDisposable
         await RestoreAsync("file", "new");
         await using (var harmless = Start("new", ""))
         {
-            harmless.Projections.Start(Mailer, (_, _) => Task.CompletedTask, new() { HasExternalEffects = false });
+            harmless.Projections.Start(
+                Mailer, (_, _) => Task.CompletedTask, new() { HasExternalEffects = false });
             await harmless.Projections.WaitForEndAsync(Mailer, Patience.Limit);
             Assert.Equal(HealthStatus.Healthy, (await harmless.Projections.CheckHealthAsync(Mailer)).Status);
         }
@@ -173,8 +174,8 @@ public sealed class RestoredJournalTests : IDisposable
 
     private static ChangeReminders Pay(params string[] ids) => new(ReminderEdit.Encode(
         from id in ids
-        let message = new StoredReminder($"account/{id}", MessageKeys.OfAggregate("payer", 1, 0)) { Token = 1 }
-        select new ReminderEdit(ReminderAction.ScheduleKnown, message with { Message = [1, 0] })));
+        let message = new StoredReminder($"account/{id}", MessageKeys.OfAggregate("payer", 1, 0))
+        select new ReminderEdit(ReminderAction.ScheduleKnown, message with { Token = 1, Message = [1, 0] })));
 
     private static StoreAndErase Close(string id, long highest)
     {
@@ -188,7 +189,8 @@ public sealed class RestoredJournalTests : IDisposable
         return new StoreAndErase(write, $"account/{id}");
     }
 
-    private static async Task<List<string>> WithEventsAsync(ProjectingApplication application, string[] ids) =>
+    private static async Task<List<string>> WithEventsAsync(
+        ProjectingApplication application, string[] ids) =>
         await ids.ToAsyncEnumerable().Where(async (id, _) => await application.EventsAsync(id) is not [])
             .ToListAsync();
 
@@ -212,21 +214,25 @@ public sealed class RestoredJournalTests : IDisposable
     {
         var client = RaftPersistence.Get(application.System).GetClient();
         File.Delete(_folder["file"]);
-        await client.BackupAsync((await client.StatusAsync(Patience.Limit)).Servers[0].Address, _folder["file"]);
+        var status = await client.StatusAsync(Patience.Limit);
+        await client.BackupAsync(status.Servers[0].Address, _folder["file"]);
     }
 
     // Waits until the target has all writes.
     private async Task<string> PositionAsync(ProjectingApplication application)
     {
         var status = await RaftPersistence.Get(application.System).GetClient().StatusAsync(Patience.Limit);
+        using var target = new FolderTarget(Target);
         var last = await Within.Eventually(
             "the log is backed up",
-            () => Task.FromResult(BackupCatalogue.Read(new FolderTarget(Target), new("raft"), default).LatestRun),
+            () => Task.FromResult(BackupCatalogue.Read(target, new("raft"), default).LatestRun),
             run => run?.Last.Index >= status.Servers[0].Status!.CommitIndex);
         return $"{last!.Pieces[^1].Position}";
     }
 
     private Task<string[]> RestoreAsync(string source, string directory, params string[] options) =>
-        _tool.LinesAsync(
-            ["restore", source == "file" ? _folder["file"] : Target, "--data", _folder[directory], "--plain", .. options]);
+        _tool.LinesAsync([
+            "restore", source == "file" ? _folder["file"] : Target, "--data", _folder[directory], "--plain",
+            .. options,
+        ]);
 }

@@ -3,6 +3,8 @@ using RaftAkka.Hosting.Tests.ReleasedData.Entities;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Queries;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
@@ -95,6 +97,18 @@ public sealed class ReleasedDataTests
         Restoration.Run(fixture.Backup, Path.Combine(fixture.Root, "r1"), new("restored"), new("r1"));
 
         await fixture.AssertSurvivedLossAsync("restored", "r1");
+    }
+
+    [Theory, InlineData("d949f0fb"), InlineData("513d23fc")]
+    public async Task An_old_backup_of_a_journal_starts_paused_under_a_new_name(string release)
+    {
+        using var fixture = new Fixture(release, "journal-gaps");
+
+        Restoration.Run(fixture.Backup, Path.Combine(fixture.Root, "r1"), new("restored"), new("r1"));
+
+        await using var cluster = fixture.Start("restored", "r1");
+        var messages = new MessageClient(() => new JournalClient(cluster.Client));
+        Assert.True((await messages.GetStatusAsync()).IsAllPaused);
     }
 
     [Theory, InlineData("460a43d6"), InlineData("16e8e4ab")]

@@ -163,14 +163,20 @@ public sealed class RestoreAtStartTests : IDisposable
         var successor = new HistoryId(2, Catalogue.Head!.Id.Founding.Successor(5), new Term(3));
         _target[new PieceName(Server.Group, successor, new LogIndex(50), Id(50), At(50)).Path] = [];
         _target[new FullBackupName(Server.Group, successor, Id(50), At(50)).Path] = [];
-        var settings = Settings("2026-03-01T12:00:15Z") with { BackupTarget = Bucket };
+        var settings = Settings("2026-03-01T12:00:15Z") with
+        {
+            BackupTarget = Bucket,
+            BackupSourceCluster = "other",
+            BackupRestorePaused = true,
+            BackupLaterErases = "undo",
+        };
 
         var refusal = await Assert.ThrowsAsync<UnusableBackupException>(
             () => PrepareAsync(new RestoreAtStart(settings, _ => _target)));
 
         Assert.Contains(
             $"'raftakka restore \"{Bucket}\" --group raft --id n1 --data {Data} --to 2026-03-01T12:00:15Z "
-            + $"--cluster {settings.Cluster}'",
+            + $"--cluster {settings.Cluster} --paused --later-erases undo'",
             refusal.Message);
     }
 

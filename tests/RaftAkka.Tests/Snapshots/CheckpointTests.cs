@@ -79,7 +79,7 @@ public sealed class CheckpointTests : IDisposable
         var file = new FullBackupFile(new(null!, target, null!, null!, null!, default), name);
         using var export = _rig.Store.Export(Checkpoint(7));
 
-        Assert.True(file.Upload(export, default).Count() > 2, "it takes short steps");
+        Assert.True(file.Upload(export, storedBytes: 0, default).Count() > 2, "it takes short steps");
 
         Assert.Equal(1, engine.Reads);
         var bytes = new byte[export.Measure()!.Bytes];

@@ -94,9 +94,9 @@ public abstract class StateMachine<TState, TCommand, TResult>
     public abstract TResult Apply(TCommand command, CommandContext context);
 
     /// <summary>
-    /// Called after a restore or a forced recovery, before any new command. Clients may remember numbers, such
-    /// as ids, that the state has lost and must not give out again. The rules of <see cref="Apply"/> hold, and
-    /// a crash can cause a second call. By default, it does nothing.
+    /// Called after a restore or a forced recovery, before any new command. Clients may remember numbers,
+    /// such as ids, that the state has lost and must not give out again. The rules of <see cref="Apply"/>
+    /// hold, and a crash can cause a second call. By default, it does nothing.
     /// </summary>
     /// <param name="context">The new leader's time, and the place in the log.</param>
     protected virtual void OnLoss(CommandContext context)
@@ -115,7 +115,7 @@ public abstract class StateMachine<TState, TCommand, TResult>
     {
         if (command.LossTime is { } time)
         {
-            OnLoss(new(command.Index, DateTimeOffset.UnixEpoch.AddTicks(time * TimeSpan.TicksPerMicrosecond)));
+            OnLoss(new(command.Index, DateTimeOffset.UnixEpoch + TimeSpan.FromMicroseconds(time)));
             return default;
         }
 
@@ -182,7 +182,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
         var values = Types.Walk([typeof(TState), typeof(TCommand)], type => type.GenericTypeArguments)
             .Where(type => !type.IsOfDotNet());
         return new ReplayedCode(machine, values.Select(type => type.Assembly))
-            .FindVaryingValue([apply.Method, onLoss.Method], "Use context.Time, or put the value into the command.");
+            .FindVaryingValue(
+                [apply.Method, onLoss.Method], "Use context.Time, or put the value into the command.");
     }
 
     private void CheckInitialState()

@@ -21,7 +21,8 @@ internal sealed class FullBackupFile(ArchivingContext context, FullBackupName na
     /// <param name="storedBytes">Its size on the server's disk.</param>
     /// <param name="cancellation">Ends the upload.</param>
     /// <exception cref="DiskException">The snapshot cannot be read, or is damaged.</exception>
-    public IEnumerable<long> Upload(IOutgoingSnapshot source, long storedBytes, CancellationToken cancellation)
+    public IEnumerable<long> Upload(
+        IOutgoingSnapshot source, long storedBytes, CancellationToken cancellation)
     {
         using var upload = context.Target.BeginLarge(name.Path, storedBytes, cancellation);
         var step = new ArrayBufferWriter<byte>();

@@ -37,7 +37,8 @@ internal sealed class OlderBackupCheck(ArchivingContext context) : IDisposable
         }
         catch (Exception e) when (e is not InvariantBrokenException)
         {
-            if (e is not BackupTargetException { IsNotFound: true } && !context.Stopping.IsCancellationRequested)
+            if (e is not BackupTargetException { IsNotFound: true }
+                && !context.Stopping.IsCancellationRequested)
                 context.Log.Warning(
                     LogId.OlderBackupUnusable,
                     "raft {0}: an older backup in {1} {2}. {3} A restore to an earlier time may need it. Run "

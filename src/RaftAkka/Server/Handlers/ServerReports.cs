@@ -105,7 +105,8 @@ internal static class ServerReports
         if (context.Snapshots.Problem is { } snapshot) yield return ProblemCode.Snapshot.Degraded(snapshot);
         if (context.Snapshots.SpaceProblem is { } space) yield return ProblemCode.DiskSpace.Degraded(space);
         if (context.Server.Capacity.Problem is { } store) yield return ProblemCode.Memory.Degraded(store);
-        if (context.Applicant.Starter.IgnoredRestore is { } ignored) yield return ProblemCode.Backup.Degraded(ignored);
+        if (context.Applicant.Starter.IgnoredRestore is { } ignored)
+            yield return ProblemCode.Backup.Degraded(ignored);
         if (context.Replica.Difference is { } difference) yield return ProblemCode.Divergence.Degraded(difference);
     }
 
