@@ -52,7 +52,8 @@ internal static partial class ReplyReader
             case Reply.PreviousEntries when reader.U8() == Reply.RangeResult:
                 var previous = RangeOf(ref reader, revision);
                 var kind = reader.U8();
-                if (kind == Reply.PutResult) return new PutResult(Version(ref reader)) { Previous = previous.Entry };
+                var first = previous.Entries is [var entry, ..] ? entry : null;
+                if (kind == Reply.PutResult) return new PutResult(Version(ref reader)) { Previous = first };
                 if (kind == Reply.DeleteResult) return new DeleteRangeResult(reader.I64()) { Previous = previous.Entries };
                 break;
         }
