@@ -19,6 +19,9 @@ internal sealed class ReminderVerb(ToolConsole console)
 {
     private const string CancelUsage = "To cancel reminders, run 'reminders cancel RECIPIENT [KEY]'.";
 
+    // So many fit a command, even with the longest names.
+    private const int CancelsMax = 500;
+
     private readonly Argument<string[]> _words = new("RECIPIENT")
     {
         Description =
@@ -34,15 +37,9 @@ internal sealed class ReminderVerb(ToolConsole console)
         CustomParser = Parse.Count("limit", 1, int.MaxValue),
     };
 
-    private readonly Option<bool> _keepMessages = new("--keep-messages")
+    private readonly Option<bool> _messages = new("--messages")
     {
-        Description = "Cancel only timers, and spare the pending messages from aggregates.",
-    };
-
-    private readonly Option<bool> _yes = new("--yes")
-    {
-        Description = "Do not ask before pending messages are canceled. The tool asks only if its standard "
-            + "input and output are a terminal.",
+        Description = "Also cancel the pending messages from aggregates, which then never arrive.",
     };
 
     public static Verb Make(ToolConsole console) => new ReminderVerb(console).Make();
@@ -73,6 +70,18 @@ internal sealed class ReminderVerb(ToolConsole console)
         return AsyncEnumerable.Repeat(new StoredReminder(recipient, key), 1);
     }
 
+    private static async Task<long> CancelAsync(VerbRun run, StoredReminder[] reminders)
+    {
+        if (reminders is []) return 0;
+
+        var command = new ChangeReminders(ReminderEdit.Encode(reminders.Select(
+            one => new ReminderEdit(ReminderAction.Cancel, new StoredReminder(one.Recipient, one.Key)))));
+        return await run.Journal.ExecuteAsync(command, run.Stop) is RemindersChanged changed
+            ? changed.Found
+            : throw ToolException.Failed(
+                "An import into the journal is unfinished. Run it to its end, and cancel again.");
+    }
+
     private Verb Make() => new Verb(
         "reminders",
         "Lists the pending reminders. Each line has these tab-separated fields: recipient, key, due time, "
@@ -80,14 +89,14 @@ internal sealed class ReminderVerb(ToolConsole console)
             + "cancels all of the recipient's reminders, or only those with the given key. The pending "
             + "messages from aggregates are stored as reminders, whose keys begin with $from/. "
             + "To act on one of them, use the command 'messages'. "
-            + "A cancel without a key also drops them, unless you pass --keep-messages. To list "
+            + "A cancel without a key spares them, unless you pass --messages. To list "
             + "reminders, you do not need to know the cluster's name. The name is checked only if you give "
             + "one with --cluster or in the --config file. Exit status 0: done; 1: no journal, or nothing to "
-            + "cancel; 2: wrong usage, or not confirmed; 3: no answer; 4: not permitted.",
+            + "cancel; 2: wrong usage; 3: no answer; 4: not permitted.",
         "raftakka-journal reminders --seed 127.0.0.1:4051 orders/",
         "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry",
-        "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/ --keep-messages")
-        { _words, _limit, _keepMessages, _yes }
+        "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/")
+        { _words, _limit, _messages }
         .WithJournal(console, run => (run.Line.GetValue(_words) ?? []) switch
         {
             [] => ListAsync(run, ""),
@@ -99,8 +108,8 @@ internal sealed class ReminderVerb(ToolConsole console)
 
     private async Task<int> ListAsync(VerbRun run, string recipient)
     {
-        if (run.Line.GetValue(_keepMessages) || run.Line.GetValue(_yes))
-            throw ToolException.Usage($"--keep-messages and --yes are not for lists. {CancelUsage}");
+        if (run.Line.GetValue(_messages))
+            throw ToolException.Usage($"--messages is not for lists. {CancelUsage}");
 
         var isEmpty = true;
         string[] titles = ["RECIPIENT", "KEY", "DUE", "INTERVAL", "ATTEMPTS", "MANIFEST", "PAYLOAD"];
@@ -129,37 +138,33 @@ internal sealed class ReminderVerb(ToolConsole console)
             throw ToolException.Usage("The recipient is empty: expected NAME, TYPE/ID or TYPE/.");
         if (run.Line.GetValue(_limit) is not null) throw ToolException.Usage("--limit is only for lists.");
 
-        var canceler = new ReminderCanceler(run, console);
-        if (key is null)
-            await canceler.CancelAllAsync(await SelectAllAsync(run, recipient, canceler));
-        else if (run.Line.GetValue(_keepMessages))
-            throw ToolException.Usage("--keep-messages is only for a cancel without a key.");
-        else
-            await canceler.CancelByKeyAsync(Select(run, recipient, key));
+        var dropsMessages = run.Line.GetValue(_messages);
+        if (dropsMessages && key is not null)
+            throw ToolException.Usage("--messages is only for a cancel without a key.");
 
-        var (canceled, messages) = (canceler.Count, canceler.MessageCount);
+        // The journal stores a message as a reminder, but an operator who clears timers must lose no payment.
+        var (canceled, messages, hasSpared) = (0L, 0L, false);
+        var selection = key is null ? Read(run, recipient, long.MaxValue) : Select(run, recipient, key);
+        await foreach (var some in selection.Chunk(CancelsMax))
+        {
+            var areMessages = some.ToLookup(one => key is null && MessageKeys.IsMessage(one.Key));
+            canceled += await CancelAsync(run, [.. areMessages[false]]);
+            if (dropsMessages) messages += await CancelAsync(run, [.. areMessages[true]]);
+            else hasSpared |= areMessages.Contains(true);
+        }
+
+        canceled += messages;
         var noun = key is not null && MessageKeys.IsMessage(key) ? "message" : "reminder";
         if (canceled == 0)
             throw ToolException.Failed(
                 $"'{MessageText.Line(recipient)}' has no {noun}"
-                + $"{(key is null ? "" : $" with the key '{MessageText.Line(key)}'")}.{Hint(recipient)}");
+                + $"{(key is null ? "" : $" with the key '{MessageText.Line(key)}'")}."
+                + (hasSpared ? " To lose its pending messages, pass --messages." : Hint(recipient)));
 
         console.Out.WriteLine(run.IsJson
             ? JsonSerializer.Serialize(new { canceled }, JsonSerializerOptions.Web)
             : $"Canceled {canceled} {noun}{(canceled == 1 ? "" : "s")}"
                 + (messages == 0 ? "." : $", including {messages} message{(messages == 1 ? "" : "s")}."));
         return ExitCode.Done;
-    }
-
-    private async Task<IAsyncEnumerable<StoredReminder>> SelectAllAsync(
-        VerbRun run, string recipient, ReminderCanceler canceler)
-    {
-        var all = Read(run, recipient, long.MaxValue);
-        var timers = all.Where(one => !MessageKeys.IsMessage(one.Key));
-        if (run.Line.GetValue(_keepMessages)) return timers;
-        if (run.Line.GetValue(_yes) || !console.InIsTerminal || !console.OutIsTerminal) return all;
-
-        // If there was no message to ask about, one that is sent meanwhile must not be lost unasked.
-        return await canceler.ConfirmMessagesAsync(all) ? all : timers;
     }
 }

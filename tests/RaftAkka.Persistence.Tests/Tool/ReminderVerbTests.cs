@@ -7,12 +7,6 @@ namespace RaftAkka.Persistence.Tests.Tool;
 [Needs(Need.RealTime | Need.Sockets)]
 public sealed class ReminderVerbTests : Copying.Moving
 {
-    private const string BothMessages =
-        "2 pending messages: '$from/a/1' to 'wallet/ann', '$from/a/2' to 'wallet/bob'.";
-
-    private static readonly string[] WithMessages =
-        ["wallet/ann $from/a/1", "wallet/ann fee", "wallet/bob $from/a/2"];
-
     [Fact]
     public async Task The_tool_cancels_one_reminder_or_those_of_a_key_a_recipient_or_a_shard_type()
     {
@@ -43,8 +37,8 @@ public sealed class ReminderVerbTests : Copying.Moving
         await tool.FailsAsync(2, "RECIPIENT [KEY]", "reminders", "cancle", "orders/");
         await tool.FailsAsync(2, "is empty", "reminders", "cancel", "");
         await tool.FailsAsync(2, "--limit", "reminders", "cancel", "orders/", "--limit", "1");
-        await tool.FailsAsync(2, "without a key", "reminders", "cancel", "orders/1", "a", "--keep-messages");
-        await tool.FailsAsync(2, "not for lists", "reminders", "orders/1", "--keep-messages");
+        await tool.FailsAsync(2, "without a key", "reminders", "cancel", "orders/1", "a", "--messages");
+        await tool.FailsAsync(2, "not for lists", "reminders", "orders/1", "--messages");
 
         Assert.Equal(["orders/1"], await RecipientsAsync(tool));
     }
@@ -60,55 +54,23 @@ public sealed class ReminderVerbTests : Copying.Moving
         Assert.Equal(["Canceled 1 reminder."], await tool.LinesAsync("reminders", "cancel", "cancel"));
     }
 
-    [Theory]
-    [InlineData(null, false, "", "Canceled 3 reminders, including 2 messages.")]
-    [InlineData(null, true, "", "Canceled 3 reminders, including 2 messages.")]
-    [InlineData("no\n", false, "--json", """{"canceled":3}""")]
-    [InlineData("no\n", true, "--yes", "Canceled 3 reminders, including 2 messages.")]
-    public async Task A_script_cancels_messages_unasked_and_is_told_which(
-        string? typed, bool isTerminal, string flag, string result)
-    {
-        var listing = await StoreAsync(WithMessages);
-
-        var (status, output, error) = await OnTerminal(typed, isTerminal).RunAsync(
-            ["reminders", "cancel", "wallet/", .. flag.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
-
-        Assert.Equal((0, $"{result}\n"), (status, output));
-        Assert.Contains(BothMessages, error, StringComparison.Ordinal);
-        Assert.Empty(await RecipientsAsync(listing));
-    }
-
-    [Theory]
-    [InlineData("yes\n", 0, 0), InlineData("no\n", 2, 3), InlineData("\n", 2, 3), InlineData("", 2, 3)]
-    public async Task On_a_terminal_messages_are_canceled_only_after_a_yes(string typed, int status, int left)
-    {
-        var listing = await StoreAsync(WithMessages);
-
-        var run = await OnTerminal(typed).RunAsync("reminders", "cancel", "wallet/");
-
-        Assert.Contains(BothMessages, run.Out, StringComparison.Ordinal);
-        Assert.Equal((status, left), (run.Status, (await RecipientsAsync(listing)).Count()));
-    }
-
     [Fact]
-    public async Task Nobody_is_asked_about_timers_spared_messages_or_a_message_that_is_named_by_its_key()
+    public async Task A_cancel_spares_the_messages_unless_it_has_their_key_or_the_flag()
     {
-        var listing = await StoreAsync([.. WithMessages, "clock tick"]);
-        var tool = OnTerminal("no\n");
+        var tool = await StoreAsync(["wallet/ann $from/a/1", "wallet/ann fee", "wallet/bob $from/a/2"]);
 
-        Assert.Equal(["Canceled 1 reminder."], await tool.LinesAsync("reminders", "cancel", "clock"));
-        Assert.Equal(
-            ["Canceled 1 reminder."],
-            await tool.LinesAsync("reminders", "cancel", "wallet/", "--keep-messages"));
+        Assert.Equal(["Canceled 1 reminder."], await tool.LinesAsync("reminders", "cancel", "wallet/"));
+        Assert.Equal(["wallet/ann", "wallet/bob"], await RecipientsAsync(tool));
+        await tool.FailsAsync(1, "pass --messages", "reminders", "cancel", "wallet/");
+
         Assert.Equal(
             ["Canceled 1 message."],
             await tool.LinesAsync("reminders", "cancel", "wallet/ann", "$from/a/1"));
-
-        Assert.Equal(["wallet/bob"], await RecipientsAsync(listing));
+        Assert.Equal(
+            ["Canceled 1 reminder, including 1 message."],
+            await tool.LinesAsync("reminders", "cancel", "wallet/", "--messages"));
+        Assert.Empty(await RecipientsAsync(tool));
     }
-
-    private JournalTool OnTerminal(string? typed, bool isTerminal = true) =>
-        new("--data", Folder["raft"]) { IsPatient = true, Typed = typed, IsTerminal = isTerminal };
 
     private static async Task<IEnumerable<string>> RecipientsAsync(JournalTool tool) =>
         (await tool.LinesAsync("reminders")).Select(line => line.Split('\t')[0]);
