@@ -24,6 +24,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         new(() => ActivatorUtilities.CreateFactory<TContext>([typeof(DbContextOptions<TContext>)]));
 
     private ViewModel? _model;
+    private bool _hasFilters;
 
     /// <summary>That of the model, once <see cref="Mistakes"/> has found none.</summary>
     public string? BatchObstacle => _model!.BatchObstacle;
@@ -50,7 +51,15 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         var added = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
         Interceptors = [.. (added?.Interceptors ?? []).Select(one => one.GetType()).Distinct()];
         _model = new ViewModel(context);
-        return _model.Mistakes;
+        _hasFilters = WithoutQueryFilters.HasFilters(context.Model);
+        using var writer = _hasFilters ? NewWriter(connectionString: "", interceptors: []) : null;
+        return writer is not null && WithoutQueryFilters.HasFilters(writer.Model)
+            ?
+            [
+                $"{name} has query filters in a model that it passes to UseModel, and they would hide rows "
+                + "from the handler. Define the model in OnModelCreating.",
+            ]
+            : _model.Mistakes;
     }
 
     /// <summary>Call it after <see cref="Mistakes"/> has found none.</summary>
@@ -69,6 +78,9 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         new("IdPrefixes or Tag", [Convert.ToHexString(options.Selection.Encode())]),
         new(nameof(options.EventTypes), AsSet(options.EventTypes.Select(type => $"{type}"))),
         new(nameof(options.EventManifests), AsSet(options.EventManifests)),
+
+        // Before 0.9.0, the filters have hidden rows from the handler.
+        .. _hasFilters ? [new("the rows that its handler sees", ["all"])] : (LayoutPart[])[],
     ]);
 
     /// <summary>
@@ -84,8 +96,12 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     }
 
     // It has no logger, which would get each statement of a build.
-    public TContext NewWriter(string connectionString, IInterceptor[] interceptors) => Factory.Value(
-        services, [NewOptions().UseSqlite(connectionString).AddInterceptors(interceptors).Options]);
+    public TContext NewWriter(string connectionString, IInterceptor[] interceptors)
+    {
+        var options = NewOptions().UseSqlite(connectionString).AddInterceptors(interceptors).Options;
+        var own = _hasFilters ? options.WithExtension(new WithoutQueryFilters()) : options;
+        return Factory.Value(services, [own]);
+    }
 
     public IDbContextFactory<TContext> ForQueries(QuerySource source, ViewGate gate)
     {

@@ -34,8 +34,6 @@ public sealed class WalletRows : IViewHandler<WalletList>
         EventEnvelope envelope, WalletList list, CancellationToken cancellationToken)
     {
         var id = envelope.PersistenceId["wallet-".Length..];
-
-        // If the model had a global query filter, this would have to be a query with IgnoreQueryFilters.
         var row = await list.Wallets.FindAsync([id], cancellationToken)
             ?? list.Add(new WalletRow { Id = id, Tenant = Tenants.TenantOf(id) }).Entity;
         if (envelope.Event is Deposited deposited) row.Balance += deposited.Amount;
