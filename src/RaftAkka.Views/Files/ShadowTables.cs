@@ -8,7 +8,8 @@ namespace RaftAkka.Views.Files;
 /// </summary>
 internal static class ShadowTables
 {
-    public static void Clear(SqliteConnection connection)
+    /// <returns>Whether the file has any, so that it has deleted rows now.</returns>
+    public static bool Clear(SqliteConnection connection)
     {
         var tables = TablesOf(connection);
         using var transaction = connection.BeginTransaction();
@@ -25,6 +26,7 @@ internal static class ShadowTables
         // ANALYZE stores samples of each index's keys there.
         if (tables.ContainsKey("sqlite_stat4")) connection.Run("DELETE FROM sqlite_stat4");
         transaction.Commit();
+        return tables.ContainsKey("sqlite_stat4") || tables.Values.Any(table => table.IsVirtual);
     }
 
     // In FTS3, FTS4 and FTS5, a delete only adds a marker, which repeats the words. A merge drops both. An

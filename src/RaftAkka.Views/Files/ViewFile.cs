@@ -18,9 +18,6 @@ internal sealed class ViewFile : IDisposable
 
     private static readonly TimeSpan ReaderWait = TimeSpan.FromSeconds(1);
 
-    // All views hear of a purge at once, and must not count on the same free space.
-    private static readonly Lock Rewriting = new();
-
     private readonly FileConnection _own;
     private readonly SqliteConnection _connection;
 
@@ -63,7 +60,7 @@ internal sealed class ViewFile : IDisposable
     public bool IsBuilt { get; private set; }
 
     /// <summary>The file has no bytes of what was erased up to this offset.</summary>
-    public long PurgedThrough { get; private set; }
+    public long PurgedThrough { get; }
 
     /// <param name="path">A new name.</param>
     /// <param name="fingerprint">Stands for the model and the options.</param>
@@ -162,17 +159,13 @@ internal sealed class ViewFile : IDisposable
         IsBuilt = true;
     }
 
-    /// <summary>Rewrites the file without its deleted rows, and empties its write-ahead log.</summary>
-    /// <exception cref="IOException">A reader still needs the old pages, or the disk lacks space.</exception>
-    public void Purge(long through, ViewDisk disk)
-    {
-        // The first checkpoint spares the rewrite while a reader would make it useless.
-        EmptyLog();
-        lock (Rewriting) Rewrite(disk);
-        EmptyLog();
-        _connection.Run($"UPDATE {State} SET PurgedThrough = @p0", through);
-        PurgedThrough = through;
-    }
+    /// <summary>Records that the file has no bytes of what was erased up to an offset.</summary>
+    public static void MarkPurged(SqliteConnection connection, long through) =>
+        connection.Run($"UPDATE {State} SET PurgedThrough = @p0", through);
+
+    /// <summary>Opens a copy that this process has made of an open file.</summary>
+    public static ViewFile OpenCopy(string path, ContextSource contexts) =>
+        Using(contexts, path, SqliteOpenMode.ReadWrite, _ => { });
 
     /// <summary>Moves the write-ahead log into the file, and frees its space.</summary>
     /// <param name="wait">How long to wait for the present readers. Later ones do not delay it.</param>
@@ -200,7 +193,7 @@ internal sealed class ViewFile : IDisposable
             File.Delete(draft);
         }
 
-        return Using(contexts, path, SqliteOpenMode.ReadWrite, _ => { });
+        return OpenCopy(path, contexts);
     }
 
     public void Dispose()
@@ -231,33 +224,4 @@ internal sealed class ViewFile : IDisposable
             : throw new InvalidDataException($"its {column} is invalid");
 
     private long Pragma(string name) => (long)_connection.Run($"PRAGMA {name}")!;
-
-    // VACUUM copies the rows into a temporary file, and from there into the write-ahead log.
-    private void Rewrite(ViewDisk disk)
-    {
-        var used = Bytes - (Pragma("freelist_count") * PageBytes);
-        var (needed, usable) = (disk.HasTemporaryFiles ? 2 * used : used, disk.Measure().TemporaryBytes);
-        if (needed > usable)
-            throw new IOException(
-                $"A purge needs {(needed / MiB) + 1} MiB to rewrite the file, and the disk has "
-                + $"{usable / MiB} MiB beyond its reserve. Give the disk more space");
-
-        try
-        {
-            ShadowTables.Clear(_connection);
-            EmptyLog();
-            _connection.Run("VACUUM");
-        }
-        finally
-        {
-            // After a failure, the log would keep all the space that it has taken.
-            TryEmptyLog(ReaderWait);
-        }
-    }
-
-    private void EmptyLog()
-    {
-        if (!TryEmptyLog(ReaderWait))
-            throw new IOException("A query or a transaction has kept the file in use for over 1 s.");
-    }
 }

@@ -21,11 +21,12 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
     public bool NeedsCopy { get; set; }
 
     /// <summary>Call it before each batch.</summary>
+    /// <param name="isCopied">Whether a rewrite reads the file, so that its log cannot start over.</param>
     /// <exception cref="IOException">The write-ahead log would grow into the reserve.</exception>
-    public async Task ApplyAsync()
+    public async Task ApplyAsync(bool isCopied)
     {
         var space = disk.Measure();
-        if (MustEmptyLog(space))
+        if (MustEmptyLog(space) && (!isCopied || space.Bytes < 0))
         {
             await ViewThreads.RunLongAsync(() => EmptyLog(space)).ConfigureAwait(false);
             space = disk.Measure();

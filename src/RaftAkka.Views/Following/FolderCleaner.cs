@@ -10,8 +10,14 @@ namespace RaftAkka.Views.Following;
 /// Removes old data beside and within one file: the files of other builds, and for a purge the bytes of
 /// deleted rows. A failure here does not stop the view.
 /// </summary>
-internal sealed class FolderCleaner(ViewPlan plan, ViewFolder folder, ViewFile file, ViewProgress progress)
+internal sealed class FolderCleaner(
+    ViewPlan plan, ViewFolder folder, ViewFile file, ViewProgress progress, ViewSkips skips)
 {
+    // The queries that have begun on the former file usually end within this time.
+    private static readonly TimeSpan LastQueriesTime = TimeSpan.FromSeconds(3);
+
+    private readonly long _created = plan.Clock.GetTimestamp();
+    private FileRewrite? _rewrite;
     private bool _hasCleared;
     private long _failedAt;
 
@@ -21,29 +27,37 @@ internal sealed class FolderCleaner(ViewPlan plan, ViewFolder folder, ViewFile f
     /// <summary>The files that this process has dropped. A connection may still have one open.</summary>
     public required IReadOnlyCollection<SharedFile> Dropped { get; init; }
 
+    /// <summary>Ends when the running rewrite has its copy of the file; null without a rewrite.</summary>
+    public Task? Copying => _rewrite?.Copied;
+
+    /// <summary>The rewritten file, once the view should move to it. Its cleaner ends the purge.</summary>
+    public ViewFile? Successor { get; private set; }
+
+    /// <summary>Takes the next step, without waiting for a rewrite.</summary>
     /// <param name="purgeThrough">The offset of the journal's last purge.</param>
     /// <param name="reached">The file has all events up to this offset.</param>
-    public Task RunAsync(long purgeThrough, long reached)
+    /// <param name="stop">Ends the wait.</param>
+    public async Task RunAsync(long purgeThrough, long reached, CancellationToken stop)
     {
         var mustPurge = purgeThrough > progress.PurgedThrough
-            && purgeThrough <= Math.Max(reached, file.PurgedThrough);
+            && (purgeThrough <= file.PurgedThrough || (file.IsBuilt && purgeThrough <= reached));
 
         // Until the file is built, a rollback still finds the former one.
         var mustClear = !_hasCleared && file.IsBuilt;
         var backsOff = Failure is not null && plan.Clock.GetElapsedTime(_failedAt) < plan.Limits.MaxBackoff;
-        return (mustPurge || mustClear) && !backsOff
-            ? ViewThreads.RunLongAsync(() => Clean(mustPurge ? purgeThrough : null))
-            : Task.CompletedTask;
-    }
-
-    private void Clean(long? purgeThrough)
-    {
         try
         {
-            if (file.IsBuilt) folder.DeleteAllBut(file.Path);
-            _hasCleared = file.IsBuilt;
-            if (purgeThrough is { } through) Purge(through);
-            Failure = null;
+            if (_rewrite is not null)
+            {
+                if (!await _rewrite.TryCatchUpAsync(reached, stop).ConfigureAwait(false)) return;
+
+                Successor = _rewrite.Release();
+            }
+            else if ((mustPurge || mustClear) && !backsOff)
+            {
+                await ViewThreads.RunLongAsync(() => Clean(mustPurge ? purgeThrough : null, reached))
+                    .ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException
             || (e is SqliteException && !SqliteText.IsDamage(e)))
@@ -53,20 +67,41 @@ internal sealed class FolderCleaner(ViewPlan plan, ViewFolder folder, ViewFile f
                 plan.Log.Warning(LogId.ViewNotCleaned, "The view {0}: {1}", plan.Name, failure);
             Failure = failure;
             _failedAt = plan.Clock.GetTimestamp();
+            await EndRewriteAsync().ConfigureAwait(false);
         }
     }
 
-    private void Purge(long through)
+    /// <summary>Call it when the view stops following into the file.</summary>
+    public async Task EndRewriteAsync()
     {
-        var isNew = !folder.HasSeenPurge(through);
-        if (isNew) folder.DeleteAllBut(file.Path);
-        if (Dropped.Any(dropped => dropped.IsOpen))
+        (var rewrite, _rewrite) = (_rewrite, null);
+        if (rewrite is not null) await rewrite.EndAsync().ConfigureAwait(false);
+    }
+
+    private void Clean(long? purgeThrough, long reached)
+    {
+        var isNew = purgeThrough is { } offset && !folder.HasSeenPurge(offset);
+        if (file.IsBuilt || isNew) folder.DeleteAllBut(file.Path);
+        _hasCleared = file.IsBuilt;
+        if (purgeThrough is not { } through)
+        {
+            Failure = null;
+        }
+        else if (file.PurgedThrough < through)
+        {
+            _rewrite = new FileRewrite(plan, file.Path, folder.NewFile(plan.Layout), skips, reached);
+        }
+        else if (!Dropped.Any(dropped => dropped.IsOpen))
+        {
+            if (isNew) folder.RecordPurge(through);
+            Failure = null;
+            progress.OnPurged(through);
+        }
+        else if (plan.Clock.GetElapsedTime(_created) > LastQueriesTime)
+        {
             throw new IOException(
                 "A connection still has a former file open. Close the contexts that stay open, or restart "
                 + "this instance");
-
-        if (file.PurgedThrough < through) file.Purge(through, plan.Disk);
-        if (isNew) folder.RecordPurge(through);
-        progress.OnPurged(through);
+        }
     }
 }

@@ -44,6 +44,16 @@ internal sealed class ViewFollower(
     /// <summary>Whether the file is invalid because the handler cannot erase.</summary>
     public bool HasMetErase { get; private set; }
 
+    /// <summary>The file has all events up to this offset.</summary>
+    public long Reached
+    {
+        get => _reached;
+        init => _reached = Math.Max(_reached, value);
+    }
+
+    /// <inheritdoc cref="FolderCleaner.Successor"/>
+    public ViewFile? Successor => cleaner.Successor;
+
     /// <summary>After an exception, a further call continues.</summary>
     /// <returns>Why the file is invalid; null if the view should move to a copy of it.</returns>
     public async Task<string?> RunAsync(CancellationToken stop)
@@ -52,6 +62,7 @@ internal sealed class ViewFollower(
         {
             while (true)
             {
+                if (Successor is not null) return null;
                 if (!File.Exists(file.Path)) return "it is gone";
                 if (gate.IsDamaged) return "a query has found it damaged";
                 if (_batches.Fault is { } violation) return violation;
@@ -94,9 +105,10 @@ internal sealed class ViewFollower(
                 if (!await TakeAsync(items, stop).ConfigureAwait(false)) continue;
 
                 Reach(page.Reached);
-                await cleaner.RunAsync(page.PurgeThrough, _reached).ConfigureAwait(false);
+                await cleaner.RunAsync(page.PurgeThrough, _reached, stop).ConfigureAwait(false);
                 if (!_batches.IsStuck) progress.SetFailure(cleaner.Failure);
                 OnProgress();
+                if (Successor is not null) return null;
                 if (items.Length == 0 && _reached == page.LastOffset)
                     await AwaitNewsAsync(stop).ConfigureAwait(false);
             }
@@ -104,6 +116,7 @@ internal sealed class ViewFollower(
         finally
         {
             await _batches.RetireAsync().ConfigureAwait(false);
+            await cleaner.EndRewriteAsync().ConfigureAwait(false);
         }
     }
 
@@ -141,7 +154,8 @@ internal sealed class ViewFollower(
         if (file.IsBuilt) gate.Open(file.Shared, _reached);
         while (items.Count > 0)
         {
-            await _bounds.ApplyAsync().ConfigureAwait(false);
+            var isCopied = cleaner.Copying is { IsCompleted: false };
+            await _bounds.ApplyAsync(isCopied).ConfigureAwait(false);
             if (_bounds.NeedsCopy) return false;
 
             var count = await _batches.TakeAsync(items, stop).ConfigureAwait(false);
@@ -189,7 +203,8 @@ internal sealed class ViewFollower(
     private Task<bool> AwaitNewsAsync(CancellationToken stop)
     {
         if (_poll.IsCompleted) _poll = PollAsync(stop);
-        return plan.EndsWithinAsync(Task.WhenAny(_poll, gate.Wanted), LookInterval, stop);
+        var news = Task.WhenAny(_poll, gate.Wanted, cleaner.Copying ?? _poll);
+        return plan.EndsWithinAsync(news, LookInterval, stop);
     }
 
     private async Task PollAsync(CancellationToken stop)

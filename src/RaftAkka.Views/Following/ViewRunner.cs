@@ -115,10 +115,10 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private void ContinueInCopy()
     {
         var folder = _reporter.Folder!;
-        var copy = _file!.CopyTo(folder.NewFile(plan.Layout), plan.Contexts);
+        var copy = _follower!.Successor ?? _file!.CopyTo(folder.NewFile(plan.Layout), plan.Contexts);
         DropFile();
         _file = copy;
-        _follower = Follow(folder, copy);
+        _follower = Follow(folder, copy, _follower.Reached);
         gate.Open(copy.Shared, reached: -1);
     }
 
@@ -131,14 +131,16 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         _file = null;
     }
 
-    private ViewFollower Follow(ViewFolder folder, ViewFile file)
+    private ViewFollower Follow(ViewFolder folder, ViewFile file, long reached = 0)
     {
-        var cleaner = new FolderCleaner(plan, folder, file, progress) { Dropped = _dropped };
-        return new ViewFollower(plan, cleaner, file, gate, progress, new ViewSkips(plan, file, progress))
+        var skips = new ViewSkips(plan, file, progress);
+        var cleaner = new FolderCleaner(plan, folder, file, progress, skips) { Dropped = _dropped };
+        return new ViewFollower(plan, cleaner, file, gate, progress, skips)
         {
             OnValidPage = () => _allowsDeletes.TrySetResult(),
             OnProgress = () => _errors = 0,
             FollowsErase = _followsErase,
+            Reached = reached,
         };
     }
 

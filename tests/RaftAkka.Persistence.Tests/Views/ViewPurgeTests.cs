@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using RaftAkka.JournalTesting;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
@@ -55,6 +56,26 @@ public sealed class ViewPurgeTests : IDisposable
         var bytes = await File.ReadAllTextAsync(Assert.Single(copy.Files), Encoding.Latin1);
         Assert.DoesNotContain(Secret[1..], bytes, StringComparison.Ordinal);
         Assert.DoesNotContain("Z[\\]", bytes, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_query_sees_its_writes_while_the_file_is_rewritten()
+    {
+        await using var copy = Copy().Start<PausingBook, ErasingBookkeeper>();
+        await copy.BookAsync("a", 1);
+        await copy.BookAsync("b", 1);
+        await copy.ShowAsync();
+        var purge = copy.Journal.PurgeAsync();
+        await PausingBook.Paused.Task.WaitAsync(Patience.Limit);
+
+        await copy.BookAsync("a", 2);
+        await copy.Journal.EraseAsync("b");
+        Assert.Equal("a=3", await copy.ShowAsync());
+
+        PausingBook.Resumed.SetResult();
+        await purge.WaitAsync(Patience.Limit);
+        Assert.Equal(("a=3", "a=3"), (await copy.ShowStaleAsync(), await copy.ShowAsync()));
+        Assert.Single(copy.Files);
     }
 
     [Fact]
@@ -198,4 +219,20 @@ public sealed class ViewPurgeTests : IDisposable
     private static JournalClient JournalOf(LedgerCopy copy) => new(copy.Application.Client);
 
     private LedgerCopy Copy(string views = "views") => new(At(_folder["journal"]), _folder[views]);
+
+    /// <summary>Pauses a rewrite after it has copied the rows.</summary>
+    private sealed class PausingBook(DbContextOptions<PausingBook> options) : SumBook(options)
+    {
+        public static readonly TaskCompletionSource Paused =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public static readonly TaskCompletionSource Resumed = new();
+
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder)
+        {
+            var file = RelationalOptionsExtension.Extract(optionsBuilder.Options).ConnectionString;
+            if (file?.Contains(".db.new", StringComparison.Ordinal) is true && Paused.TrySetResult())
+                Resumed.Task.Wait(Patience.Limit);
+        }
+    }
 }
