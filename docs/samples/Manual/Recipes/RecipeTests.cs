@@ -146,6 +146,29 @@ public sealed class RecipeTests : IDisposable
     }
 
     [Fact]
+    public async Task Erasing_a_person_leaves_the_books_as_they_are()
+    {
+        await using var host = await StartAsync(services => services
+            .AddAggregate<Wallet>("wallet").AddAggregate<Person>("person")
+            .AddView<Books, BookRows>(
+                "books", Path.Combine(_folder, "views"), view => view.IdPrefixes = ["wallet-", "person-"]));
+        var (people, wallets) = (host.Get<IAggregateClient<Person>>(), host.Get<IAggregateClient<Wallet>>());
+        var (books, id) = (host.Get<Books>(), $"{Guid.NewGuid()}");
+        await people.ExecuteAsync(id, new SetName("Ann Lee"));
+        await wallets.ExecuteAsync(id, new Deposit(10));
+        await wallets.ExecuteAsync(id, new Withdraw(3));
+        await host.Kit.RunViewAsync("books");
+        Assert.Equal(["Ann Lee: 10", "Ann Lee: -3"], await books.Statement().ToListAsync());
+
+        await people.EraseAsync(id);
+
+        await host.Kit.RunViewAsync("books");
+        Assert.Equal(["(erased): 10", "(erased): -3"], await books.Statement().ToListAsync());
+        Assert.Equal(new(null), await people.QueryAsync(id, new GetDetails()));
+        Assert.Equal(7, await wallets.QueryAsync(id, new GetBalance()));
+    }
+
+    [Fact]
     public async Task Each_of_thousands_of_buyers_gets_one_refund()
     {
         await using var host =
