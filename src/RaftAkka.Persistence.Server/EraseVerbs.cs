@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Purging;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
@@ -66,11 +67,13 @@ internal static class EraseVerbs
         "purge",
         "Removes all deleted and erased data from the files of every server and view. The servers rewrite "
             + "their state one after another, and keep serving clients meanwhile. Backups are not purged. "
-            + "Exit status 0: everything is purged; 1: a server or view refused; 2: wrong usage; 3: a server "
-            + "or view does not answer; 4: not permitted. It is safe to run the command again.",
+            + "After an erase, the leader does this by itself within a week. Exit status 0: everything is "
+            + "purged; 1: a server refused, or a message of an erased id is pending; 2: wrong usage; 3: a "
+            + "server or view does not answer; 4: not permitted. It is safe to run the command again.",
         "raftakka-journal purge --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
-            await new JournalPurge(run.Raft, run.Journal) { AwaitsViews = !run.IsOffline }.RunAsync(
+            var patience = run.IsOffline ? TimeSpan.Zero : (TimeSpan?)null;
+            await new JournalPurge(run.Raft, run.Journal) { Patience = patience }.RunAsync(
                 server => console.Out.WriteLine(run.IsJson
                     ? JsonSerializer.Serialize(new { purged = server.Value })
                     : $"Purged {server}."),

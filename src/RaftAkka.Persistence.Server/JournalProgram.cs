@@ -1,5 +1,6 @@
 using RaftAkka.Memory;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Purging;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Node;
@@ -21,9 +22,14 @@ internal static class JournalProgram
     /// <param name="stop">A signal cancels it.</param>
     public static CommandLine Make(ToolConsole console, UseMembers? useMembers, CancellationToken stop)
     {
+        var purge = new AutomaticPurge();
         var machine = new NodeMachine(() => new JournalMachine(), JournalDefaults.Raft)
         {
-            OnEvent = EmbeddedAddress.OnNodeEvent,
+            OnEvent = (server, message) =>
+            {
+                EmbeddedAddress.OnNodeEvent(server, message);
+                purge.OnNodeEvent(server, message);
+            },
             Memory = JournalMemory.Share,
             CheckDirectory = (file, directory) => NearbyJournals.Check(file, directory, intended: []),
         };

@@ -8,6 +8,7 @@ using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Inspecting;
+using RaftAkka.Persistence.Purging;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Settings;
 
@@ -91,7 +92,7 @@ public sealed class RaftPersistence : IExtension
 
     /// <summary>
     /// Removes a persistence id with its events, tags, snapshots and reminders. A running actor with that id
-    /// restarts without them. The bytes stay on disk until <see cref="PurgeAsync"/>.
+    /// restarts without them. The bytes leave the disks within a week, or with <see cref="PurgeAsync"/>.
     /// </summary>
     /// <remarks>
     /// The messages that the id has sent still arrive. While a message to it is pending, the erase waits, and
@@ -106,10 +107,11 @@ public sealed class RaftPersistence : IExtension
         EraseAsync(persistenceId, named: null, journalPluginId, cancellationToken);
 
     /// <summary>
-    /// Removes all that was deleted or erased before the call from the files of every server, but not from
-    /// backups. Each server rewrites its whole state in turn, while it serves. Safe to repeat.
+    /// Removes all that was deleted or erased before the call from the files of every server and view, but
+    /// not from backups. Each server rewrites its whole state in turn, while it serves. Safe to repeat. After
+    /// an erase, the journal does this by itself, within its setting <c>purge-within</c>.
     /// </summary>
-    /// <exception cref="PurgeFailedException">The message names the servers that are not purged.</exception>
+    /// <exception cref="PurgeFailedException">The message names what still has the data.</exception>
     /// <exception cref="RaftClientException">No majority answers, or the call is not permitted.</exception>
     public Task PurgeAsync(
         string journalPluginId = JournalPluginId, CancellationToken cancellationToken = default)

@@ -46,6 +46,7 @@ internal sealed class JournalInvariants
         check.CheckStatuses();
         check.CheckProjections();
         check.CheckKeptEvents();
+        check.Require(check.All("p"u8) is [] || check._counters.HasCatalog, "a purge's record has its level");
         return [.. check._broken.Distinct()];
     }
 

@@ -41,8 +41,8 @@ public sealed partial class FolderTests
             Headers Formats Rocks
             """,
         ["RaftAkka.Persistence"] = """
-            . Handling Connections Inspecting Entities Moving Queries Catalog Shapes Calls Headers Json
-            Mending AkkaInternals
+            . Handling Connections Inspecting Entities Moving Purging Queries Catalog Shapes Calls Headers
+            Json Mending AkkaInternals
             """,
         ["RaftAkka.Persistence.Server"] = ". Groups",
         ["RaftAkka.Views"] = ". Checking Models Following Reading Files",

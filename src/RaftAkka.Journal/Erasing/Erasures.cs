@@ -18,7 +18,8 @@ namespace RaftAkka.Persistence.Erasing;
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
     SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections, KeptEvents kept,
-    EraseNotices notices, ErasePolls erasePolls, OutcomeTable outcomes, ErasedKeys erasedKeys)
+    EraseNotices notices, ErasePolls erasePolls, OutcomeTable outcomes, ErasedKeys erasedKeys,
+    PurgeTable purges)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -157,6 +158,7 @@ internal sealed class Erasures(
             _traces.EndClaims(missing.Select(pair => pair.Key), name);
         }
 
+        purges.OnErased();
         _unfinished.Add(id.Record.Number);
         StoreProgress(id.Record, snapshotsFrom: 0, remindersFrom: []);
         return true;

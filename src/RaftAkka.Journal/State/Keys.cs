@@ -35,6 +35,7 @@ namespace RaftAkka.Persistence.State;
 /// X number            how far the keys of an erased id are deleted        (Erasures)
 /// Y hash              the offset of the last erase of the id with that hash (EraseMarks)
 /// Z ...               the catalog of the application                      (CatalogTable)
+/// p                   since when erased data waits for a purge            (PurgeTable)
 /// xm number           nothing: the messages of that erased id survive     (ReminderTable)
 /// xr recipient        which of its rows an unfinished erase has removed   (ErasedRecipients)
 /// r id                an erase that a restore repeats                     (RepeatedErases)

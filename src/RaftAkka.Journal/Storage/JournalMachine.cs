@@ -52,6 +52,9 @@ public sealed class JournalMachine :
     /// <summary>Null unless this process may keep data current from the machine.</summary>
     internal ReplicaFeed? Feed { get; init; }
 
+    /// <inheritdoc cref="PurgeTable.Waiting"/>
+    internal Unpurged? Unpurged => _state?.Purges.Waiting;
+
     StateKind IBuiltInMachine.Kind => StateKind.Journal;
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
@@ -165,6 +168,7 @@ public sealed class JournalMachine :
         // Commands of level 1 only raise the state's level if they store its new keys.
         if (FeatureLevelOf(command.Body.Span) is > 1 and var level) State.Counters.RaiseLevel(level);
         var reply = State.Apply(request, command.Time.UtcTicks);
+        State.Purges.EndCommand(command.Time.UtcTicks);
         Feed?.OnApplied(request, reply);
         return ReplyCodec.Encode(reply);
     }

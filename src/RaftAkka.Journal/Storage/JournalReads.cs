@@ -51,6 +51,8 @@ internal static class JournalReads
             ListReminders query => AnswerCodec.Encode(ReminderReads.List(query, view)),
             ListMessages query => AnswerCodec.Encode(MessageReads.List(query, view)),
             ListClaimedOnce query => AnswerCodec.Encode(MessageReads.List(query, view)),
+            ListMessagesOfErased query => AnswerCodec.Encode(MessagesOfErased.List(query, view)),
+            ReadUnpurged => PurgeTable.Read(view).Encode(),
             ListOverdue query => OverdueReads.List(query, view).Encode(),
             FindOldestReminder query => AnswerCodec.Encode(ReminderReads.Oldest(query, view)),
             ReadClaimed query => AnswerCodec.Encode(ReminderReads.Claimed(query, view)),

@@ -46,6 +46,7 @@ internal sealed class JournalState
         _state = state;
         _polls = polls;
         Counters = Counters.Read(state);
+        Purges = new PurgeTable(state, Counters);
         _importLock = new ImportLock(state);
         var ids = new IdTable(state, Counters);
         var commandIds = new CommandIdTable(state, Counters);
@@ -74,7 +75,7 @@ internal sealed class JournalState
         _viewPairs = new ViewPairs(state, Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
-            notices, erasePolls, outcomes, erasedKeys);
+            notices, erasePolls, outcomes, erasedKeys, Purges);
         _repeatedErases = new RepeatedErases(state, Counters, ids, _erasures);
         _catalog = new CatalogTable(state, Counters);
         _import = new ImportCommands(
@@ -92,6 +93,8 @@ internal sealed class JournalState
 
     public HoldTable Holds { get; }
 
+    public PurgeTable Purges { get; }
+
     public CachedStatuses Statuses { get; }
 
     /// <param name="command">A valid command.</param>
@@ -104,6 +107,7 @@ internal sealed class JournalState
         var lastId = Counters.LastId;
         var reply = Dispatch(command, now);
         _reminderTable.EndCommand();
+        if (command is EndImport) Purges.OnFilesReplaced();
         if (Counters.LastId > lastId) _polls.OnIdAdded();
         return reply;
     }
@@ -117,6 +121,8 @@ internal sealed class JournalState
         _views.OnLoss(gap);
         _repeatedErases.OnLoss();
         _reminderTable.EndCommand();
+        Purges.OnFilesReplaced();
+        Purges.EndCommand(now);
     }
 
     /// <summary>
@@ -190,6 +196,7 @@ internal sealed class JournalState
         EraseId erase => _erasures.Erase(erase),
         EraseWithRecipients erase => _erasures.Erase(erase, now),
         ContinueErasing => _erasures.Continue(),
+        EndPurge end => Purges.End(end, now),
         ImportEvents import => _import.Import(import),
         ImportReminders import => _reminders.Change(import.Edits.Span, now),
         ImportProjections import => _import.Import(import),

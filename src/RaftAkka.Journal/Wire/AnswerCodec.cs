@@ -38,6 +38,7 @@ internal static class AnswerCodec
             ReadDeliveries => Deliveries.Decode(bytes.Span),
             PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
             PollErases => DecodeEraseNews(bytes.Span),
+            ReadUnpurged => Unpurged.Decode(bytes.Span),
             ReadView => DecodeViewPage(bytes),
             FindDeleted => DecodeSearch(bytes),
             ReadCatalog => CatalogFrames.DecodePage(bytes),

@@ -21,6 +21,7 @@ internal static class RequestDecoder
         OfEvents(frame) ?? OfSnapshots(frame) ?? OfReminders(frame) ?? OfProjections(frame)
             ?? OfCopying(frame) ?? ViewFrames.Decode(frame) ?? DecisionFrames.Decode(frame)
             ?? CatalogFrames.Decode(frame) ?? MessageFrames.Decode(frame) ?? EraseFrames.Decode(frame)
+            ?? PurgeFrames.Decode(frame)
         ?? throw new InvalidDataException($"the request has the unknown kind {(int)frame.Kind}");
 
     private static long? Known(long number) => number > 0 ? number - 1 : null;

@@ -17,7 +17,7 @@ internal static class RequestEncoder
         (OfEvents(request) ?? OfSnapshots(request) ?? OfReminders(request) ?? OfProjections(request)
             ?? EraseFrames.Encode(request)
             ?? OfCopying(request) ?? ViewFrames.Encode(request) ?? DecisionFrames.Encode(request)
-            ?? CatalogFrames.Encode(request) ?? MessageFrames.Encode(request)
+            ?? CatalogFrames.Encode(request) ?? MessageFrames.Encode(request) ?? PurgeFrames.Encode(request)
             ?? throw new ArgumentException($"{request.GetType().Name} has no bytes.", nameof(request)))
         .Encode();
 

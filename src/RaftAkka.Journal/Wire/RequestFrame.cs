@@ -95,6 +95,10 @@ internal enum FrameKind
     StoreLargeDecision = 126,
     ImportMarks = 127,
     ExportMarks = 128,
+
+    EndPurge = 130,
+    ReadUnpurged = 131,
+    ListMessagesOfErased = 132,
 }
 
 /// <summary>

@@ -67,14 +67,17 @@ internal static class ViewCalls
     /// <param name="timeout">How long the copies may all make no progress.</param>
     /// <param name="token">Ends the wait.</param>
     /// <param name="removed">The copies of removed servers, which confirm it only if they run.</param>
+    /// <param name="requested">An earlier request that covers this offset is enough; null for none.</param>
     /// <returns>A line for each copy that has not confirmed it.</returns>
     public static async Task<List<string>> PurgeViewsAsync(
         this JournalClient client, TimeSpan timeout, CancellationToken token,
-        IReadOnlyList<RemovedCopy>? removed = null)
+        IReadOnlyList<RemovedCopy>? removed = null, long? requested = null)
     {
-        if ((await client.ListViewsAsync(token).ConfigureAwait(false)).Holds.Count == 0) return [];
+        var (holds, _, marks) = await client.ListViewsAsync(token).ConfigureAwait(false);
+        if (holds.Count == 0) return [];
 
-        if (await client.ExecuteAsync(new BeginViewPurge(), token).ConfigureAwait(false) is JournalRefusal)
+        if (!(marks.PurgeThrough >= requested)
+            && await client.ExecuteAsync(new BeginViewPurge(), token).ConfigureAwait(false) is JournalRefusal)
             return ["The views: an import into the journal is unfinished."];
 
         var begun = await client.ListViewsAsync(token).ConfigureAwait(false);

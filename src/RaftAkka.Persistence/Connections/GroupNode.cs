@@ -24,7 +24,8 @@ internal sealed class GroupNode
     private volatile Exception? _refusal;
 
     public GroupNode(
-        ActorSystem application, GroupPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null)
+        ActorSystem application, GroupPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null,
+        Action<HostedGroup, object>? onEvent = null)
     {
         (_plan, _owner) = (plan, JournalAdvice.For(HostOwner.Of(application)));
         Client = new RaftClient(plan.Client.Settings.Timeout) { BeginsTrace = TraceRoots.Contains };
@@ -34,13 +35,15 @@ internal sealed class GroupNode
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })
         {
+            Action<HostedGroup, object> ownHandler =
+                plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent;
             Server = new ServerStarter(settings, config, machine, _owner)
             {
                 HasPort = !plan.IsEmbedded,
                 Tls = plan.Tls,
                 GroupBeside = plan.GroupBeside,
                 Memory = memory,
-                OnEvent = plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent,
+                OnEvent = onEvent + ownHandler,
             }.Run();
             Server.Health.Reword = JournalAdvice.In;
         }

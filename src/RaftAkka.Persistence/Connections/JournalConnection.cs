@@ -13,6 +13,7 @@ using RaftAkka.Memory;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Entities;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Purging;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Settings;
@@ -237,7 +238,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var feed = new ReplicaFeed();
         var host = new GroupNode(
             application, plan, () => new JournalMachine { KeepsLayout = isTool, Feed = feed },
-            JournalMemory.Share);
+            JournalMemory.Share, isTool ? null : new AutomaticPurge().OnNodeEvent);
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
         var gate = NodeRuntime.Of(application).Gate;
         var gated = new GatedClient(host.Client, gate, plan.Client.Settings.Timeout);

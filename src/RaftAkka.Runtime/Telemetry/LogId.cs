@@ -115,6 +115,8 @@ internal enum LogId
     SessionLost = 803, // The client's session has expired, or another program used it.
     ClientFailed = 804, // The client met an unexpected error.
     ClientStopping = 805, // The client stops with open calls.
+    PurgeIncomplete = 814, // The automatic purge names what still has erased data, and will retry.
+    Purged = 815, // The automatic purge has removed all erased data.
     WriteOfErasedState = 820, // An entity that has erased itself began a write before its restart.
 
     PeerEvicted = 840, // The link between two instances has stayed broken, and one of them is evicted.

@@ -190,6 +190,12 @@ public sealed record RaftNodeSettings
     public bool HoldsFeatureLevel { get; init; }
 
     /// <summary>
+    /// The time within which a journal removes erased data from the files of all servers and views. Its
+    /// leader begins the purge after half that time. Zero turns the automatic purge off. Default 7 days.
+    /// </summary>
+    public TimeSpan PurgeWithin { get; init; } = TimeSpan.FromDays(7);
+
+    /// <summary>
     /// Whether the server schedules the garbage collections of its whole process, so that a large heap causes
     /// no elections. Default off.
     /// </summary>

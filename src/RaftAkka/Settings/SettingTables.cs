@@ -65,6 +65,9 @@ internal static class SettingTables
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("hold-feature-level", s => s.HoldsFeatureLevel, (s, x) => s with { HoldsFeatureLevel = x },
             (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("purge-within", s => s.PurgeWithin, (s, x) => s with { PurgeWithin = x },
+            (reader, key, usual) => reader.Text(key) is "off" ? TimeSpan.Zero : reader.Duration(key, usual),
+            (time, name) => time == TimeSpan.Zero ? [] : SettingRules.BackupDuration(time, name))
         .Add("schedule-collections", s => s.ScheduleCollections, (s, x) => s with { ScheduleCollections = x },
             (reader, key, usual) => reader.Boolean(key, usual))
         .Count("snapshots.every-entries", s => s.SnapshotEveryEntries, (s, x) => s with { SnapshotEveryEntries = x })

@@ -5,6 +5,7 @@ using Akka.Persistence.Journal;
 using RaftAkka.Client;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Purging;
 using RaftAkka.Persistence.Rocks;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -96,6 +97,20 @@ public sealed class PurgeTests : IDisposable
             () => purge.RunAsync(onPurged: _ => Directory.CreateDirectory(copy), CancellationToken.None));
 
         Assert.Contains("set-aside", failed.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_second_run_of_a_purge_rewrites_no_server_again()
+    {
+        await using var application = Start(At(_folder["n1"]));
+        await WriteSecretsAsync(application);
+        var purge = new JournalPurge(application.Client, new JournalClient(application.Client));
+        await purge.RunAsync(_ => { }, CancellationToken.None);
+        var folders = Directory.GetDirectories(_folder["n1/state"], "work-*");
+
+        await purge.RunAsync(_ => { }, CancellationToken.None);
+
+        Assert.Equal([Assert.Single(folders)], Directory.GetDirectories(_folder["n1/state"], "work-*"));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class RolesOfRequestsTests
         ["ChangeMembership"] = "admin",
         ["InitCluster"] = "admin",
         ["TransferLeadership"] = "admin",
-        ["TakeSnapshot"] = "admin",
+        ["TakeSnapshot"] = "peer admin",
         ["OrderFullBackup"] = "admin",
         ["VerifyReplicas"] = "admin",
         ["OpenBackup"] = "admin",

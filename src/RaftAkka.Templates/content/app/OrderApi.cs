@@ -90,7 +90,7 @@ public static class OrderApi
         return rows;
     }
 
-    // An erase removes all of an order, also its row. The bytes leave with 'raftakka-journal purge'.
+    // An erase removes all of an order, also its row. The bytes leave the disks within a week.
     private static async Task<IResult> EraseOrderAsync(string id, IAggregateClient<Order> orders)
     {
         await orders.EraseAsync(id);

@@ -68,6 +68,7 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
         var missing = required switch
         {
             _ when required.HasFlag(Roles.Client) => "read, write or admin",
+            Roles.Admin | Roles.Peer => "admin",   // Never advise a client to become a server.
             Roles.Command => "write",   // Only few commands need the role admin instead.
             _ => Describe(required),
         };

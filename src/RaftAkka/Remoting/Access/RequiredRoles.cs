@@ -20,7 +20,7 @@ internal static class RequiredRoles
         [typeof(ChangeMembership)] = Roles.Admin,
         [typeof(InitCluster)] = Roles.Admin,
         [typeof(TransferLeadership)] = Roles.Admin,
-        [typeof(TakeSnapshot)] = Roles.Admin,
+        [typeof(TakeSnapshot)] = Roles.Admin | Roles.Peer,   // A journal's leader purges the other servers.
         [typeof(VerifyReplicas)] = Roles.Admin,
         [typeof(OrderFullBackup)] = Roles.Admin,
         [typeof(OpenBackup)] = Roles.Admin,

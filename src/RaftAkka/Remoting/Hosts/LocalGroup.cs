@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Access;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosts;
 
@@ -43,6 +44,9 @@ internal sealed class LocalGroup
 
     /// <summary>What that endpoint adds to the problems in the server's status; null for nothing.</summary>
     public string? EndpointWarning { get; set; }
+
+    /// <summary>Tells what a journal's automatic purge adds to those problems.</summary>
+    public Func<IEnumerable<Problem>> PurgeProblems { get; set; } = () => [];
 
     /// <summary>The key policy that the machine brings; null for none.</summary>
     public IKeyPolicy? Policy() => Guard?.Policy;

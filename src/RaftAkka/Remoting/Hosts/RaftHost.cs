@@ -74,9 +74,9 @@ internal sealed class RaftHost : IExtension
     public static RaftHost Of(ActorSystem system) => system.WithExtension<RaftHost, Provider>();
 
     /// <summary>The problems of a group's server that its actor does not know.</summary>
-    public IEnumerable<Problem> ProblemsOf(string group) => Groups[group].EndpointWarning is { } warning
-        ? Certificates.Problems.Append(ProblemCode.Endpoint.Notice(warning))
-        : Certificates.Problems;
+    public IEnumerable<Problem> ProblemsOf(string group) => Certificates.Problems
+        .Concat(Groups[group].EndpointWarning is { } warning ? [ProblemCode.Endpoint.Notice(warning)] : [])
+        .Concat(Groups[group].PurgeProblems());
 
     public bool IsAt(string address) =>
         string.Equals(Address, Addresses.Canonical(address), StringComparison.OrdinalIgnoreCase);

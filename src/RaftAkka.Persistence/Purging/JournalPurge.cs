@@ -1,19 +1,17 @@
 using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 
-namespace RaftAkka.Persistence.Calls;
+namespace RaftAkka.Persistence.Purging;
 
-/// <summary>Some servers may still have deleted data. The message names them. It is safe to repeat.</summary>
-public sealed class PurgeFailedException(string message) : Exception(message)
-{
-    /// <summary>Whether one of them did not answer.</summary>
-    internal bool LacksAnswer { get; init; }
-}
-
-/// <summary>Purges one server after the other, so that only one disk is busy at a time.</summary>
+/// <summary>
+/// One purge of what was deleted before its first run. It purges one server after the other, so that only one
+/// disk is busy at a time. A further run continues an incomplete purge, and rewrites only what it has to.
+/// </summary>
 /// <param name="raft">The cluster's client.</param>
 /// <param name="journal">Its calls.</param>
 internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
@@ -28,51 +26,44 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     // How long a server may be silent, or apply no entry.
     private readonly TimeSpan _timeout = ((IOrderingClient)raft).Timeout;
 
-    /// <summary>False if no copy of a view can run, so that only their earlier reports count.</summary>
-    public bool AwaitsViews { get; init; } = true;
+    private Start? _start;
+    private Pass? _last;
 
-    /// <exception cref="PurgeFailedException">A server is not purged.</exception>
+    /// <summary>How long to wait for views and pending messages; null for the client's timeout.</summary>
+    public TimeSpan? Patience { get; init; }
+
+    /// <exception cref="PurgeFailedException">Something may still have deleted data.</exception>
     public async Task RunAsync(Action<ServerId> onPurged, CancellationToken token)
     {
+        var requested = _start?.LastOffset;
+        _start ??= new Start(
+            DateTime.UtcNow.Ticks,
+            await journal.QueryIfKnownAsync(new ReadUnpurged(), token).ConfigureAwait(false),
+            (await journal.GapsAsync(token).ConfigureAwait(false)).LastOffset);
         await PrepareAsync(journal, token).ConfigureAwait(false);
 
-        // The views come first, because the servers have the erased ids until the copies have read them.
+        // The servers come last, because their state has the erased ids for the views and in the messages.
         var removed = await RemovedCopy.FindAsync(raft, journal, token).ConfigureAwait(false);
-        var patience = AwaitsViews ? _timeout : TimeSpan.Zero;
-        var problems = await journal.PurgeViewsAsync(patience, token, removed).ConfigureAwait(false);
-        var lacksAnswer = problems.Count > 0;
-        var (holders, advice) = lacksAnswer ? ("servers or views", ViewAdvice) : ("servers", "");
+        var patience = Patience ?? _timeout;
+        var views = await journal.PurgeViewsAsync(patience, token, removed, requested).ConfigureAwait(false);
+        List<string> messages = _start.Erases is { Revision: > 0 }
+            ? await MessageHolders.ExplainAsync(journal, patience, token).ConfigureAwait(false)
+            : [];
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);
-        foreach (var member in leader.View.Members.OrderBy(member => member.Server == leader.Server))
-        {
-            var (problem, hasAnswered) =
-                await PurgeAsync(member, leader.LastIndex, token).ConfigureAwait(false);
-            if (problem is null) onPurged(member.Server);
-            else problems.Add($"{member.Server}: {problem.TrimEnd('.')}.");
-            lacksAnswer |= !hasAnswered;
-        }
+        var pass = new Pass(leader.LastIndex, HasViews: views is not [], HasMessages: messages is not []);
+        _last = _last?.Next(pass) ?? pass;
 
-        // A purged server may since have got the files of one that was not. It is quick if none has.
-        if (problems.Count == 0)
-            foreach (var member in leader.View.Members)
-            {
-                var (problem, _) = await PurgeAsync(member, leader.LastIndex, token).ConfigureAwait(false);
-                if (problem is not null) problems.Add($"{member.Server}: {problem.TrimEnd('.')}.");
-            }
+        var (servers, haveAnswered) =
+            await PurgeServersAsync(leader, _last.Through, onPurged, token).ConfigureAwait(false);
+        if ((List<string>)[.. views, .. messages, .. servers] is [_, ..] holders)
+            throw new PurgeFailedException(
+                $"The purge is incomplete. These may still have deleted data:\n{string.Join('\n', holders)}\n"
+                + $"Purge again when that is resolved.{(pass.HasViews ? ViewAdvice : "")}")
+            { LacksAnswer = pass.HasViews || !haveAnswered };
 
-        problems.AddRange(leader.View.Withheld.Select(
-            member => $"{member.Server}: {leader.Server} withholds its address; see its status."));
-
-        // A new member may have got the log before it was purged.
-        problems.AddRange((await FindLeaderAsync(token).ConfigureAwait(false)).View.Roster
-            .ExceptBy(leader.View.Roster.Select(member => member.Server), member => member.Server)
-            .Select(member => $"{member.Server}: it has joined during the purge."));
-        if (problems.Count == 0) return;
-
-        throw new PurgeFailedException(
-            $"The purge is incomplete. These {holders} may still have deleted data:\n"
-            + $"{string.Join('\n', problems)}\nPurge again when that is resolved.{advice}")
-        { LacksAnswer = lacksAnswer };
+        if (_start.Erases is { Since: > 0 } erases)
+            await journal.ExecuteAsync(new EndPurge(erases.Revision, _start.Time), token)
+                .ConfigureAwait(false);
     }
 
     /// <summary>Removes from the state what erases have left, also those by the earlier rules.</summary>
@@ -83,6 +74,38 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
 
         // The removal of a view may have been interrupted.
         await journal.ReleaseEventsAsync(token).ConfigureAwait(false);
+    }
+
+    private async Task<(List<string> Problems, bool HaveAnswered)> PurgeServersAsync(
+        ServerStatus leader, LogIndex through, Action<ServerId> onPurged, CancellationToken token)
+    {
+        var (problems, haveAnswered) = (new List<string>(), true);
+        foreach (var member in leader.View.Members.OrderBy(member => member.Server == leader.Server))
+        {
+            var (problem, hasAnswered) = await PurgeAsync(member, through, token).ConfigureAwait(false);
+            var cure = hasAnswered ? "" : " Start it. If it is gone for good, run "
+                + $"'raftakka-journal member remove {member.Server.WithoutGeneration()}'.";
+            if (problem is null) onPurged(member.Server);
+            else problems.Add($"{member.Server}: {problem.TrimEnd('.')}.{cure}");
+            haveAnswered &= hasAnswered;
+        }
+
+        // A purged server may since have got the files of one that was not. It is quick if none has.
+        if (problems.Count == 0)
+            foreach (var member in leader.View.Members)
+            {
+                var (problem, _) = await PurgeAsync(member, through, token).ConfigureAwait(false);
+                if (problem is not null) problems.Add($"{member.Server}: {problem.TrimEnd('.')}.");
+            }
+
+        problems.AddRange(leader.View.Withheld.Select(
+            member => $"{member.Server}: {leader.Server} withholds its address; see its status."));
+
+        // A new member may have got the log before it was purged.
+        problems.AddRange((await FindLeaderAsync(token).ConfigureAwait(false)).View.Roster
+            .ExceptBy(leader.View.Roster.Select(member => member.Server), member => member.Server)
+            .Select(member => $"{member.Server}: it has joined during the purge."));
+        return (problems, haveAnswered);
     }
 
     private async Task<ServerStatus> FindLeaderAsync(CancellationToken token)
@@ -129,5 +152,17 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
             await journal.FinishErasesAsync([], token).ConfigureAwait(false);
             await Task.Delay(pause, token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>What the purge covers. The erases are null for servers of 0.8.0.</summary>
+    private sealed record Start(long Time, Unpurged? Erases, long LastOffset);
+
+    /// <summary>The entry through which a run purges the servers, and what their state still keeps.</summary>
+    private sealed record Pass(LogIndex Through, bool HasViews, bool HasMessages)
+    {
+        // A later entry makes every server rewrite its state again, which only pays once a holder is gone.
+        public Pass Next(Pass now) => (HasViews && !now.HasViews) || (HasMessages && !now.HasMessages)
+            ? now
+            : now with { Through = Through };
     }
 }

@@ -1,0 +1,54 @@
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Erasing;
+
+/// <summary>Finds the pending messages that keep an erased id, and perhaps its data, in the state.</summary>
+internal static class MessagesOfErased
+{
+    private const int PayloadBytesMax = 4 * 1024 * 1024;
+
+    public static MessagePage List(ListMessagesOfErased query, IStateReader view)
+    {
+        var (found, foundBytes, payloadBytes) = (new List<StoredReminder>(), 0, 0);
+        using var rows = view.Scan(ReminderTable.KeyOf(query.From.Span), ReminderTable.KeyOf([0xFF]));
+        for (var names = 0; rows.MoveNext(); names++, payloadBytes += rows.Value.Length)
+        {
+            var name = rows.Key[1..];
+            if (names == MessageReads.NamesMax || foundBytes >= Page.BytesMax
+                || payloadBytes >= PayloadBytesMax)
+                return new MessagePage(found, Next: name.ToArray());
+
+            var (recipient, key) = StoredReminder.OfName(name);
+            if (!MessageKeys.IsMessage(key) || !(IsFromErased(key, view) || IsErased(recipient, query, view)))
+                continue;
+
+            var message = ReminderTable.Decode(name, rows.Value).Reminder;
+            found.Add(message with { Message = [] });
+            foundBytes += rows.Key.Length + rows.Value.Length - message.Message.Length;
+        }
+
+        return new MessagePage(found, Next: []);
+    }
+
+    // A new life of the sender continues its revisions, so its messages sort behind those of the erased one.
+    private static bool IsFromErased(string key, IStateReader view) =>
+        MessageKeys.SenderOf(key) is { } sender
+        && EraseMarks.Find(view, Encoding.UTF8.GetBytes(sender)) is { Erases: > 0 } mark
+        && string.CompareOrdinal(key, MessageKeys.OfAggregate(sender, mark.Revision + 1, index: 0)) < 0;
+
+    private static bool IsErased(string recipient, ListMessagesOfErased query, IStateReader view) =>
+        recipient.Split('/', 2) is [var region, var id]
+            ? query.Classes.Any(one => one.Region == region && IsErased(one.IdPrefix + id, view))
+            : IsErased(recipient, view);
+
+    private static bool IsErased(string persistenceId, IStateReader view)
+    {
+        var id = Encoding.UTF8.GetBytes(persistenceId);
+        return EraseMarks.Find(view, id) is { Offset: > 0 } mark
+            && (IdRecord.Find(view, id)?.ReadHighest(view) ?? 0) <= mark.SequenceNr;
+    }
+}

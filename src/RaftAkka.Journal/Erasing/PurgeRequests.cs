@@ -1,0 +1,37 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Erasing;
+
+/// <summary>The erases that no complete purge has followed.</summary>
+/// <param name="Revision">It grows with each erase. It is 0 if the journal cannot store this yet.</param>
+/// <param name="Since">The leader's time at the oldest of them, in ticks; 0 if there is none.</param>
+internal sealed record Unpurged(long Revision, long Since)
+{
+    public static Unpurged Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        return fields.HasMore ? new(fields.Number(), fields.Number()) : new(0, 0);
+    }
+
+    public byte[] Encode()
+    {
+        using var fields = new Packer();
+        return fields.Number(Revision).Number(Since).ToArray();
+    }
+}
+
+/// <summary>Reads what a purge that begins now will cover.</summary>
+internal sealed record ReadUnpurged : JournalQuery<Unpurged>;
+
+/// <summary>Records a complete purge. A duplicate changes nothing.</summary>
+/// <param name="Revision">The <see cref="Unpurged.Revision"/> at its start.</param>
+/// <param name="Began">The time of its start, in ticks. The erases that it has missed are younger.</param>
+internal sealed record EndPurge(long Revision, long Began) : JournalCommand;
+
+/// <summary>Lists some pending messages from and to erased ids, without their payloads.</summary>
+/// <param name="From">The name at which the search begins.</param>
+/// <param name="Classes">Tell the persistence id of a recipient.</param>
+internal sealed record ListMessagesOfErased(
+    ReadOnlyMemory<byte> From, IReadOnlyList<(string Region, string IdPrefix)> Classes)
+    : JournalQuery<MessagePage>;

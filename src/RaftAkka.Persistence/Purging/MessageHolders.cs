@@ -1,0 +1,72 @@
+using System.Diagnostics;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Persistence.Purging;
+
+/// <summary>
+/// Names the messages from and to erased ids. They outlive the erase, so no purge can remove their bytes
+/// before they have arrived or are dropped.
+/// </summary>
+internal static class MessageHolders
+{
+    private const int NamedMax = 10;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    /// <param name="journal">A journal with feature level 7.</param>
+    /// <param name="patience">How long to wait for the messages that are under way.</param>
+    /// <param name="token">Ends the wait.</param>
+    /// <returns>A line for each of the first messages that stay, with its commands.</returns>
+    public static async Task<List<string>> ExplainAsync(
+        JournalClient journal, TimeSpan patience, CancellationToken token)
+    {
+        var catalog = await journal.ReadCatalogAsync(token).ConfigureAwait(false);
+        var classes = catalog?.Under("aggregate/").Select(entry => entry.As<Naming>()) ?? [];
+        var query = new ListMessagesOfErased(
+            From: default, [.. classes.Distinct().Select(one => (one.Region, one.IdPrefix))]);
+        var (lines, waited) = (new List<string>(), Stopwatch.StartNew());
+        do
+        {
+            var page = await journal.QueryAsync(query, token).ConfigureAwait(false);
+            foreach (var message in page.Messages)
+            {
+                if (await FindStayingAsync(message).ConfigureAwait(false) is not { } staying) continue;
+                if (lines.Count == NamedMax)
+                    return [.. lines, $"There are more such messages. `{MessageAdvice.List("")}` lists all."];
+
+                lines.Add(Explain(staying));
+            }
+
+            query = query with { From = page.Next };
+        }
+        while (!query.From.IsEmpty);
+
+        return lines;
+
+        async Task<StoredReminder?> FindStayingAsync(StoredReminder message)
+        {
+            while (true)
+            {
+                var rest = await journal.QueryAsync(query with { From = message.Name() }, token)
+                    .ConfigureAwait(false);
+                if (rest.Messages is not [var now, ..]
+                    || (now.Recipient, now.Key) != (message.Recipient, message.Key))
+                    return null;
+                if (now.Status is { IsParked: true } || waited.Elapsed >= patience) return now;
+
+                await Task.Delay(Pause, token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static string Explain(StoredReminder message) =>
+        $"A {(message.Status is { IsParked: true } ? "parked" : "pending")} message has an erased id. "
+        + $"`{MessageAdvice.Command("messages retry", message)}` runs it, unless its class is paused. "
+        + $"`{MessageAdvice.Command("messages drop", message)}` removes it, which loses its effect for good.";
+
+    private sealed record Naming(string IdPrefix, string Region);
+}

@@ -1,0 +1,87 @@
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Persistence.Purging;
+
+/// <summary>Decides when one server begins, repeats and reports a purge. Thread-safe.</summary>
+/// <param name="within">The setting <c>purge-within</c>.</param>
+/// <param name="clock">The server's clock.</param>
+internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
+{
+    private readonly Lock _lock = new();
+    private long? _began;
+
+    // Below feature level 7, the journal stores neither an erase's time nor a purge. This server then
+    // remembers what it has purged, and since when it knows of more.
+    private Unpurged? _purged;
+    private long? _knownSince;
+
+    /// <summary>A new leader also waits this long, so that a purge does not slow a failover.</summary>
+    public TimeSpan LookInterval { get; } = Share(within, 20, TimeSpan.FromMinutes(1));
+
+    public TimeSpan RetryInterval { get; } = Share(within, 20, TimeSpan.FromHours(1));
+
+    /// <summary>How long a purge waits for views and messages before it turns to the servers.</summary>
+    public TimeSpan Patience { get; } = Share(within, 4, TimeSpan.FromMinutes(10));
+
+    /// <summary>False once the erases since the last purge's start need a purge of their own.</summary>
+    public bool MayRetry
+    {
+        get
+        {
+            lock (_lock) return _began is { } began && clock.GetElapsedTime(began) < within / 2;
+        }
+    }
+
+    /// <summary>Whether a purge is due. If so, the caller has to run it.</summary>
+    public bool TryBegin(Unpurged waiting)
+    {
+        lock (_lock)
+        {
+            // Erases of unknown age cannot wait for long, because a restart would forget that wait.
+            var isOld = waiting.Revision == 0 && _purged is null;
+            var wait = isOld ? Share(within, 2, TimeSpan.FromHours(1)) : within / 2;
+
+            // A leader whose clock was far ahead must not delay the purge by that much.
+            if (AgeOf(waiting) is not { } age || age.Duration() < wait || MayRetry) return false;
+
+            _began = clock.GetTimestamp();
+            return true;
+        }
+    }
+
+    /// <param name="waiting">What has waited at the purge's start.</param>
+    public void OnPurged(Unpurged waiting)
+    {
+        lock (_lock) (_purged, _knownSince) = (waiting, null);
+    }
+
+    public void OnInterrupted()
+    {
+        lock (_lock) _began = null;
+    }
+
+    /// <summary>The text for the server's health; null if no purge is overdue.</summary>
+    public string? ExplainDelay(Unpurged? waiting, bool isLeader)
+    {
+        // Without a record, a follower never learns of the leader's purge.
+        if (waiting is null || (waiting.Revision == 0 && !isLeader)) return null;
+
+        lock (_lock)
+            return AgeOf(waiting) is { } age && age > within
+                ? $"A purge is overdue: data that was erased {JournalFindings.Age(age.Ticks)} ago may still "
+                    + "be on a disk. The leader retries, and its log names each server, view or message that "
+                    + $"has the data, with its command (event {(int)LogId.PurgeIncomplete}). "
+                    + "'raftakka-journal purge' names them too."
+                : null;
+    }
+
+    private static TimeSpan Share(TimeSpan time, int parts, TimeSpan max) =>
+        time / parts < max ? time / parts : max;
+
+    private TimeSpan? AgeOf(Unpurged waiting) =>
+        waiting.Revision > 0 ? TimeSpan.FromTicks(clock.GetUtcNow().UtcTicks - waiting.Since)
+        : ReferenceEquals(waiting, _purged) ? null
+        : clock.GetElapsedTime(_knownSince ??= clock.GetTimestamp());
+}
