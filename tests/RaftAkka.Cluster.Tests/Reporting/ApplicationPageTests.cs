@@ -5,11 +5,14 @@ using Akka.Event;
 using RaftAkka.Cluster.Reporting;
 using RaftAkka.Cluster.Tests.Entities;
 using RaftAkka.Coordination;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence;
 using RaftAkka.Telemetry;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Views;
 
 namespace RaftAkka.Cluster.Tests.Reporting;
 
@@ -52,6 +55,38 @@ public sealed class ApplicationPageTests : IDisposable
 
         // The open stream of events must not hold up the stop.
         await shop.StopAsync(0).WaitAsync(Patience.Limit / 2);
+    }
+
+    [Fact]
+    public async Task Health_and_the_page_show_an_overdue_purge_until_the_stopped_view_is_back()
+    {
+        await using var shop = new ShopInstances(_folder["shop"], servers: 1)
+        {
+            Settings = "akka.raft-cluster.purge-within = 2 s",
+        };
+        await shop.StartAsync(0);
+        await shop.StartAsync(1);
+        await shop.PlaceAsync("1", "ann");
+        await RaftViews.Get(shop.SystemOf(1)).WaitForEndAsync("orders", Patience.Limit);
+        await shop.StopAsync(1);
+
+        await RaftPersistence.Get(shop.SystemOf(0)).EraseAsync("order-1");
+
+        const string Overdue = "A purge is overdue";
+        using var events = await shop.OpenAsync("events");
+        await SseParser.Create(await events.Content.ReadAsStreamAsync()).EnumerateAsync()
+            .FirstAsync(sent => sent.EventType == "picture" && sent.Data.Contains(Overdue))
+            .AsTask().WaitAsync(Patience.Limit);
+        var health = await ReportAsync();
+        Assert.True(health.IsDegraded);
+        Assert.Contains(Overdue, string.Join(' ', health.Texts));
+
+        await shop.StartAsync(1);
+
+        await Within.Eventually(
+            "the purge is complete", ReportAsync, seen => !seen.Texts.Any(text => text.Contains(Overdue)));
+
+        Task<ProblemReport> ReportAsync() => NodeRuntime.Of(shop.SystemOf(0)).Health.ReportAsync(default);
     }
 
     [Fact]

@@ -35,6 +35,9 @@ internal sealed class ShopInstances(string folder, int servers) : IAsyncDisposab
     /// <summary>Changes the options of each instance.</summary>
     public Action<RaftClusterOptions>? Configure { get; init; }
 
+    /// <summary>Further HOCON of each instance.</summary>
+    public string Settings { get; init; } = "{}";
+
     public IServiceProvider this[int number] => _running[number].Services;
 
     public ActorSystem SystemOf(int number) => this[number].GetRequiredService<ActorSystem>();
@@ -123,6 +126,7 @@ internal sealed class ShopInstances(string folder, int servers) : IAsyncDisposab
         builder.Services.AddRouting().AddSingleton(Faults).AddPatientAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .AddHocon(elections, HoconAddMode.Prepend)
+            .AddHocon(Settings, HoconAddMode.Prepend)
             .WithTypedValues(typed)
             .WithRaftCluster(options =>
             {

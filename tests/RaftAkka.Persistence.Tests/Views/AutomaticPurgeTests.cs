@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Testing.Harness;
 using RaftAkka.Tool.Certificates;
 using RaftAkka.Tool.Up;
 using static RaftAkka.JournalTesting.DiaryApplication;
@@ -140,6 +141,32 @@ public sealed class AutomaticPurgeTests : IDisposable
             + $"[ca.pem], certificate = {name}.pem, key = {name}.key }}";
 
         static string Member(int port, int at) => $"{{ id = n{at + 1}, address = \"127.0.0.1:{port}\" }}";
+    }
+
+    [Fact]
+    [Needs(Need.Sockets | Need.Processes)]
+    public async Task A_server_of_the_tool_with_a_secret_purges_itself_and_the_views_of_its_clients()
+    {
+        var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
+        var secret = $"secret = \"{Assert.Single(await new JournalTool().LinesAsync("secret"))}\"";
+        await File.WriteAllTextAsync(_folder["n1.conf"], $$"""
+            raft {
+              id = n1, members = [{ id = n1, address = "{{address}}" }], {{secret}}
+              {{At(_folder["journal"])}}{{Soon}}
+            }
+            """);
+        var program = Path.Combine(AppContext.BaseDirectory, "RaftAkka.Persistence.Server");
+        using var server = new ChildProcess(
+            new([program, "node", _folder["n1.conf"], "--stop-on-stdin-eof", "--log-level", "error"]));
+        await server.FirstLineAsync();
+        await using var copy = new LedgerCopy($"client.seeds = [\"{address}\"], {secret}", _folder["views"])
+            .Start<SumBook, ErasingBookkeeper>();
+        await copy.BookAsync(Secret, 1);
+        Assert.Equal($"{Secret}=1", await copy.ShowAsync());
+
+        await copy.Journal.EraseAsync(Secret);
+
+        await AwaitCleanFilesAsync();
     }
 
     public void Dispose() => _folder.Dispose();
