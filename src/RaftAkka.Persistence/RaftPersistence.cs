@@ -92,7 +92,8 @@ public sealed class RaftPersistence : IExtension
 
     /// <summary>
     /// Removes a persistence id with its events, tags, snapshots and reminders. A running actor with that id
-    /// restarts without them. The bytes leave the disks within a week, or with <see cref="PurgeAsync"/>.
+    /// restarts without them. The bytes leave the disks within a week, or with
+    /// <see cref="PurgeAsync"/>.
     /// </summary>
     /// <remarks>
     /// The messages that the id has sent still arrive. While a message to it is pending, the erase waits, and

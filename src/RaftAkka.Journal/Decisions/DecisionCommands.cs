@@ -12,7 +12,8 @@ namespace RaftAkka.Persistence.Decisions;
 /// </summary>
 internal sealed class DecisionCommands(
     Counters counters, IdTable ids, CommandIdTable commandIds, OutcomeTable outcomes, EventCommands events,
-    Losses losses, ReminderCommands reminders, IStateReader state, MessageIdentities identities, ErasedKeys erasedKeys)
+    Losses losses, ReminderCommands reminders, IStateReader state, MessageIdentities identities,
+    ErasedKeys erasedKeys)
 {
     /// <param name="write">A valid write.</param>
     /// <param name="now">Its time in the log, in ticks.</param>

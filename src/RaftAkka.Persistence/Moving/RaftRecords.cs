@@ -82,7 +82,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         try
         {
             Encode(record);
-            _getsCatalog |= record is RawErase or RawReminder { IdempotencyKey: not null };
+            _getsCatalog |= record is RawErase or RawErasedKeys or RawReminder { IdempotencyKey: not null };
             _getsHeaders |= record.HasHeaders();
             _getsCatalog |= record is RawCatalogEntry or RawPauses or RawReminder { Status: not null };
             return record;

@@ -37,6 +37,7 @@ internal sealed record RawReminder(
         {
             Headers = HeaderCodec.Decode(headers),
             Status = stored.Status is { IsCopied: true } status ? RawStatus.Of(status) : null,
+            IdempotencyKey = stored.Identity?.ToString("x32", null),
         };
     }
 

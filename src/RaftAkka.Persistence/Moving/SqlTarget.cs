@@ -43,11 +43,11 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
             return DropsProjections ? null : throw new InvalidDataException(
                 "SQL has no table for the journal's views, and the deleted events that it keeps for them. "
                 + "Set DropProjections; 'raftakka-journal views list' shows them.");
-        if (record is RawAggregate or RawEvent { CommandId: not null } && !dropsMetadata)
+        if (record is RawAggregate or RawErasedKeys or RawEvent { CommandId: not null } && !dropsMetadata)
             throw new InvalidDataException(
                 "SQL has no table for idempotency keys and their answers, so a retried command would run "
                 + "again. Let the callers finish their retries, and set DropMetadata.");
-        if (record is RawAggregate) return null;
+        if (record is RawAggregate or RawErasedKeys) return null;
         if (record is not RawEvent stored) return record;
 
         if (stored.Headers is not null && !dropsMetadata)

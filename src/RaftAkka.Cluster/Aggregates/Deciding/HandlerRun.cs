@@ -53,6 +53,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         if (AfterErase.InPlaceOfRun(work, state, services.Type, id) is { } withheld)
             return new Proposal(withheld, state);
 
+        _earlierLives = state.Erases;
         using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
         if (work.Kind != InputKind.Query) Current.Value = this;
