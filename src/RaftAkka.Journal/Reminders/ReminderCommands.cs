@@ -71,7 +71,7 @@ internal sealed class ReminderCommands(
             return new RemindersClaimed(queue.First.Time, leaderTime, positions);
 
         var bytes = Invite(queue, time, claim.MinBackoff, (countMax + 1) / 2, positions);
-        var end = EndOfScan(queue, now);
+        var end = positions is [] ? EndOfScan(queue, now) : (now + LookAhead, 0);
         using var due = state.Scan(
             ReminderTable.DueKey(queue.Name, queue.First), ReminderTable.DueKey(queue.Name, end));
         queue.First = end;
@@ -93,6 +93,8 @@ internal sealed class ReminderCommands(
             var isInvited = old.Reminder.Status?.Step == LaneStep.Invited;
             var doublings = isInvited ? 0 : Math.Min(attempts, 62);
             var backoff = Int128.Min((Int128)claim.MinBackoff << doublings, claim.MaxBackoff);
+            if (counters.HasCatalog && !claim.IgnoresLeaderClock && backoff > claim.MinBackoff)
+                backoff = Int128.Max(backoff - JitterOf(backoff, old.Serial), claim.MinBackoff);
             var next = (long)Int128.Min(now + backoff, StoredReminder.TicksMax);
             var claimed = old.Reminder with
             {
@@ -125,6 +127,11 @@ internal sealed class ReminderCommands(
 
         return null;
     }
+
+    // Up to a third, so that reminders that have failed together do not come back together. The golden ratio
+    // spreads consecutive serials evenly.
+    private static Int128 JitterOf(Int128 backoff, long serial) =>
+        (backoff / 3 * unchecked((uint)serial * 0x9E3779B9)) >> 32;
 
     // The lanes take turns, and leave half of a claim to the other reminders. Returns the bytes.
     private int Invite(

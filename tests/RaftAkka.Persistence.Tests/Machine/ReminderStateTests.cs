@@ -69,6 +69,19 @@ public sealed class ReminderStateTests : IDisposable
         Assert.Equal(2, (await ClaimAsync(Start + (2 * Second), Start + (2 * Second))).Single().Attempts);
     }
 
+    [Theory, InlineData(true, 10), InlineData(false, 1)]
+    public async Task Reminders_that_fail_together_come_back_apart_from_level_7_on(bool isAdopted, int times)
+    {
+        if (isAdopted) _journal.Apply(new AdoptCatalog());
+        _journal.Apply(Change([.. Enumerable.Range(0, 10).Select(key => Due("a", $"{key}", Start))]));
+        await ClaimAsync(Start, Start);
+
+        var again = await ClaimAsync(Start + Second, Start + Second);
+
+        Assert.Equal(times, again.DistinctBy(one => one.Next).Count());
+        Assert.All(again, one => Assert.InRange(new TimeSpan(one.Next - one.Claimed).TotalSeconds, 1.33, 2));
+    }
+
     [Theory, InlineData(-1), InlineData(1)]
     public async Task A_delay_ends_by_the_later_of_the_clocks_of_sender_and_leader(int years)
     {
