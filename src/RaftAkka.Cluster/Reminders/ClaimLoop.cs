@@ -46,6 +46,9 @@ internal abstract class ClaimLoop(
 
     protected ILoggingAdapter Log => log;
 
+    /// <summary>The most reminders that the next claim takes, whatever the rate.</summary>
+    protected virtual int NextClaimMax => ClaimMax;
+
     private long MonotonicTicks => store.Clock.GetElapsedTime(0).Ticks;
 
     /// <summary>Delivers until the token is canceled. It never fails.</summary>
@@ -185,7 +188,7 @@ internal abstract class ClaimLoop(
         await _claiming.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var countMax = Math.Clamp(settings.MaxRate / 10, 1, ClaimMax);
+            var countMax = Math.Clamp(settings.MaxRate / 10, 1, NextClaimMax);
             var claim = await store.ClaimAsync(QueueBytes, countMax, token).ConfigureAwait(false);
             return (claim, claim.Positions is [] ? 0 : await SendAsync(claim, token).ConfigureAwait(false));
         }

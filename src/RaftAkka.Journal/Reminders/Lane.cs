@@ -43,8 +43,8 @@ internal sealed record Pace(string Name, long Concurrent, long Interval)
 /// </summary>
 internal sealed class Lane(Pace pace)
 {
-    // Invitations that are due in quick succession share a claim.
-    private const long InvitationStep = 20 * TimeSpan.TicksPerMillisecond;
+    // Invitations that are due in quick succession share a claim, and their messages share reads and writes.
+    private const long InvitationStep = 40 * TimeSpan.TicksPerMillisecond;
 
     // Both are times of the leader.
     private long _nextInvitation;

@@ -1,6 +1,7 @@
 using RaftAkka.Cluster.Aggregates.Diagnosis;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
@@ -25,6 +26,7 @@ internal sealed class MessageRound(
     private readonly List<(DueSender Sender, List<PendingMessage> Messages)> _pending = [];
     private readonly MessageRuns _runs = new(cache.Id, services);
     private IDisposable? _ticket;
+    private int _countMaxOfEach;
     private volatile bool _isStopped;
 
     /// <summary>Whether its first message cannot share a round, as with an asynchronous handler.</summary>
@@ -43,7 +45,8 @@ internal sealed class MessageRound(
 
         // The state is older than the list, so its confirmation shows that no rival has handled a message.
         await LoadAsync().ConfigureAwait(false);
-        var reads = senders.ConvertAll(sender => ReadAsync(sender, countMax / senders.Count));
+        _countMaxOfEach = countMax / senders.Count;
+        var reads = senders.ConvertAll(ReadAsync);
         var lists = await Task.WhenAll(reads).ConfigureAwait(false);
         permit?.Dispose();
         await services.Scheduler.Switch();
@@ -73,7 +76,9 @@ internal sealed class MessageRound(
         foreach (var (sender, messages) in Enumerable.Reverse(_pending))
         {
             var handled = messages.TakeWhile(message => outcomes.Of(message) is Answered).ToList();
-            var returned = handled is [var first, ..] ? sender.AfterRun(HasBlocked(first)) : sender;
+            var mayHaveMore = handled.Count < messages.Count || !IsWhole(messages);
+            var returned =
+                handled is [var first, ..] ? sender.AfterRun(mayHaveMore && HasBlocked(first)) : sender;
             handled.ForEach(_runs.OnHandled);
 
             var next = messages.ElementAtOrDefault(handled.Count);
@@ -115,6 +120,10 @@ internal sealed class MessageRound(
         pending.Messages.TakeWhile((message, at) => message.SharesRound
             && (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false }));
 
+    // No limit has cut such a list, and a message that is stored after its read gets a notice of its own.
+    private bool IsWhole(List<PendingMessage> list) =>
+        list is [{ Stored.Message.Length: < Page.BytesMax / 2 }] && _countMaxOfEach > 1;
+
     private bool HasBlocked(PendingMessage message) =>
         message.Stored is { Attempts: > 1 } or { Status: not null }
         || services.Attempts.AwaitsRetry(message.Id);
@@ -147,13 +156,13 @@ internal sealed class MessageRound(
         }
     }
 
-    private async Task<IReadOnlyList<StoredReminder>> ReadAsync(DueSender sender, int countMax)
+    private async Task<IReadOnlyList<StoredReminder>> ReadAsync(DueSender sender)
     {
         var isMessage = MessageKeys.IsMessage(sender.Prefix);
         var prefix = new StoredReminder(services.Type.RecipientOf(cache.Id).ToString(), sender.Prefix).Name();
         try
         {
-            var query = new ReadMessages(prefix, isMessage ? countMax : 1);
+            var query = new ReadMessages(prefix, isMessage ? _countMaxOfEach : 1);
             var list = await services.Journal.QueryAsync(query, default).ConfigureAwait(false);
             if (list is not [var first, ..] || first.Status is { MayBegin: false }) return [];
 

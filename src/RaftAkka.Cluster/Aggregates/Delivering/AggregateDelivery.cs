@@ -21,6 +21,14 @@ internal sealed class AggregateDelivery(
     EngineServices services, IShardRoute route, ReminderStore store, ReminderSettings settings)
     : ClaimLoop($"{services.Type.Options.Region}/", store, settings, services.Instance.Log)
 {
+    // Paced messages are in no hurry, and each command for many of them holds up the application's writes.
+    private const int PacedClaimMax = 25;
+
+    private bool _hasUnpacedBacklog;
+
+    protected override int NextClaimMax =>
+        services.Type.Options.Paces.Count == 0 || _hasUnpacedBacklog ? base.NextClaimMax : PacedClaimMax;
+
     /// <summary>Lets a pending message run now, whatever its back-off.</summary>
     public void Notify(StoredReminder message) => route.Notify(NoticeOf(message));
 
@@ -51,6 +59,8 @@ internal sealed class AggregateDelivery(
             if (FindPace(ordered[0]) is { } pace) paced.Add((ordered, pace));
             else NotifySender(ordered);
         }
+
+        _hasUnpacedBacklog = claimed.Count >= PacedClaimMax && paced.Count < claimed.Count / 2;
 
         // A fan-out waits in its lane before any recipient is loaded. A single message may not have to wait.
         var edits = paced.ConvertAll(
