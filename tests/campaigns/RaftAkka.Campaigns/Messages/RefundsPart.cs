@@ -11,6 +11,8 @@ internal sealed class RefundsPart(MessageCluster cluster)
     // The customers use the other two.
     private const int Victim = 2;
 
+    private const long DriverBytes = 200_000_000;
+
     private static readonly TimeSpan PurchaseInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -20,6 +22,9 @@ internal sealed class RefundsPart(MessageCluster cluster)
     public async Task<string[]> RunAsync(int count, bool kills)
     {
         await cluster.StartAsync(Release, MessageCluster.All);
+
+        // A collection in this process would count as the service's delay.
+        GC.TryStartNoGCRegion(DriverBytes);
 
         // A cold service spends its cores on .NET's compiler.
         await BuyDuringAsync(RefundAsync("warm-up", count, kills: false));
