@@ -17,8 +17,8 @@ namespace RaftAkka.Views;
 internal sealed class ViewContexts<TContext>(IServiceProvider services)
     where TContext : DbContext
 {
-    // A new layout of our own tables needs a new number.
-    private const int FileFormat = 1;
+    // A new layout of our own tables needs a new number. So does a new meaning of a handler's queries.
+    private const int FileFormat = 2;
 
     private static readonly Lazy<ObjectFactory<TContext>> Factory =
         new(() => ActivatorUtilities.CreateFactory<TContext>([typeof(DbContextOptions<TContext>)]));
@@ -117,7 +117,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     private static IEnumerable<string> AsSet(IEnumerable<string> names) =>
         names.Distinct().Order(StringComparer.Ordinal);
 
-    // Libraries such as linq2db need EF Core's own services, so no context replaces one of those.
+    // Libraries such as linq2db need EF Core's own services, so no context calls ReplaceService.
     private static DbContextOptionsBuilder<TContext> NewOptions() =>
         new((DbContextOptions<TContext>)new DbContextOptions<TContext>()
             .WithExtension(new InvariantConvention()));

@@ -45,7 +45,7 @@ public sealed partial class FolderTests
             Json Mending AkkaInternals
             """,
         ["RaftAkka.Persistence.Server"] = ". Groups",
-        ["RaftAkka.Views"] = ". Checking Models Following Reading Files",
+        ["RaftAkka.Views"] = ". Checking Models Following Reading Files Translating",
         ["RaftAkka.Hosting"] = ". Runtime Systems Plans Health Leadership AkkaInternals",
         ["RaftAkka.TestKit"] = """
             . Local Users Runs Faults Worlds Checks Disks Network Engine Chance AkkaInternals

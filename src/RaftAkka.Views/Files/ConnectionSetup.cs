@@ -1,11 +1,11 @@
 using System.Data.Common;
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using RaftAkka.Views.Translating;
 
 namespace RaftAkka.Views.Files;
 
@@ -17,16 +17,18 @@ namespace RaftAkka.Views.Files;
 internal sealed class ConnectionSetup(Func<DbContext, string?, SqliteConnection> create)
     : DbConnectionInterceptor
 {
-    public const string DecimalCollation = "EF_DECIMAL";
+    // No cancellation reaches a match that backtracks without end.
+    private static readonly TimeSpan MatchTimeMax = TimeSpan.FromSeconds(1);
 
     public override InterceptionResult<DbConnection> ConnectionCreating(
         ConnectionCreatingEventData eventData, InterceptionResult<DbConnection> result)
     {
         var connection = create(eventData.Context!, eventData.ConnectionString);
         AddProviderFunctions(connection, eventData.Context!);
+        Collations.AddTo(connection);
+        DotNetFunction.AddTo(connection);
 
-        // EF Core's own two follow the thread's culture.
-        connection.CreateCollation(DecimalCollation, CompareDecimals);
+        // EF Core's own follows the thread's culture, and knows no backreferences.
         connection.CreateFunction<string?, string?, bool?>("regexp", IsMatch, isDeterministic: true);
         return InterceptionResult<DbConnection>.SuppressWithResult(connection);
     }
@@ -40,22 +42,8 @@ internal sealed class ConnectionSetup(Func<DbContext, string?, SqliteConnection>
         helper.GetService<IRelationalConnection>();
     }
 
-    // An exception in a collation ends the process, so a text that is no number sorts last.
-    private static int CompareDecimals(string left, string right) => (Parse(left), Parse(right)) switch
-    {
-        ({ } first, { } second) => decimal.Compare(first, second),
-        (null, null) => string.CompareOrdinal(left, right),
-        (null, _) => 1,
-        (_, null) => -1,
-    };
-
-    private static decimal? Parse(string text) =>
-        decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
-            ? value
-            : null;
-
     private static bool? IsMatch(string? pattern, string? input) =>
         pattern is null || input is null
             ? null
-            : Regex.IsMatch(input, pattern, RegexOptions.CultureInvariant);
+            : Regex.IsMatch(input, pattern, RegexOptions.CultureInvariant, MatchTimeMax);
 }

@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using RaftAkka.Persistence.Views;
+using RaftAkka.Views.Translating;
 
 namespace RaftAkka.Views.Files;
 
@@ -103,8 +104,8 @@ internal sealed class ViewFile : IDisposable
                     throw new InvalidDataException($"its table or index {name} is changed or missing");
 
                 // A release or a culture can change a collation, and an index would then hide rows. Only the
-                // slower check looks each row up.
-                if (connection.Run("SELECT 1 FROM sqlite_master WHERE sql LIKE '%COLLATE%'") is not null
+                // slower check looks each row up. Our own collations never change.
+                if (connection.Run(Collations.FindOthers) is not null
                     && connection.Run("PRAGMA integrity_check(1)") is not "ok" and var misfit)
                     throw new InvalidDataException($"it does not fit the present collations: {misfit}");
             });

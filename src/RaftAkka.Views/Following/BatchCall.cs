@@ -36,12 +36,7 @@ internal sealed class BatchCall(WriteConnection writer)
         IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle)
     {
         using var order = new SqlOrder(writer);
-        using var kinds = new TimeKinds(writer.Rows);
-        var events = new BatchEvents(envelopes, betweenEvents: () =>
-        {
-            order.Require();
-            kinds.Drop();
-        });
+        var events = new BatchEvents(envelopes, betweenEvents: order.Require);
         try
         {
             await handle(events).ConfigureAwait(false);

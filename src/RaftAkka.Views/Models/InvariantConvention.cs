@@ -1,25 +1,39 @@
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.Metadata.Conventions;
 using Microsoft.EntityFrameworkCore.Metadata.Conventions.Infrastructure;
+using Microsoft.EntityFrameworkCore.Query;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using RaftAkka.Typed.Shapes;
+using RaftAkka.Views.Translating;
 
 namespace RaftAkka.Views.Models;
 
 /// <summary>
-/// Makes the application's converters in a model run in the invariant culture. As an extension of a context's
-/// options, it adds itself to that context's conventions.
+/// Makes the application's converters in a model run in the invariant culture, and gives columns the
+/// <see cref="Collations"/> of their types. As an extension of a context's options, it adds itself to that
+/// context's conventions, and adds the translation of its queries.
 /// </summary>
 internal sealed class InvariantConvention
     : IDbContextOptionsExtension, IConventionSetPlugin, IModelFinalizingConvention
 {
     public DbContextOptionsExtensionInfo Info => new ExtensionInfo(this);
 
-    public void ApplyServices(IServiceCollection services) =>
-        new EntityFrameworkServicesBuilder(services).TryAdd<IConventionSetPlugin, InvariantConvention>();
+    public void ApplyServices(IServiceCollection services)
+    {
+        new EntityFrameworkRelationalServicesBuilder(services)
+            .TryAdd<IConventionSetPlugin, InvariantConvention>()
+            .TryAdd<IRelationalTypeMappingSourcePlugin, StoredForms>()
+            .TryAdd<IMethodCallTranslatorPlugin, MarkerTranslator>()
+            .TryAdd<IAggregateMethodCallTranslatorPlugin, MarkerTranslator>();
+        services.Replace(
+            ServiceDescriptor.Scoped<IQueryTranslationPreprocessorFactory, RewritingPreprocessors>());
+    }
 
     public void Validate(IDbContextOptions options)
     {
@@ -45,7 +59,21 @@ internal sealed class InvariantConvention
         {
             if (Wrap(ofValue) is { } value) property.SetValueConverter(value);
             if (Wrap(ofElements) is { } elements) property.GetElementType()!.SetValueConverter(elements);
+            Complete(property, ofValue?.ProviderClrType ?? property.GetProviderClrType());
         }
+    }
+
+    private static void Complete(IMutableProperty property, Type? converted)
+    {
+        // The type's mapping does this for EF Core. Libraries such as linq2db look at the property.
+        var stored = (converted ?? property.ClrType).Plain();
+        if (converted is null && stored == typeof(DateTime)) property.SetValueConverter(StoredForms.Utc);
+        if (Collations.For(stored) is not { } collation || property.DeclaringType.IsMappedToJson()) return;
+
+        // In a column of a type such as decimal(18, 2), SQLite would store a floating-point number.
+        property.SetColumnType("TEXT");
+        if (property.FindAnnotation(RelationalAnnotationNames.Collation) is null)
+            property.SetCollation(collation);
     }
 
     // The ready-made converters of EF Core name their culture, and providers recognize some by their class.

@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using RaftAkka.Typed;
 using RaftAkka.Views.Files;
+using RaftAkka.Views.Translating;
 using SQLitePCL;
 
 namespace RaftAkka.Views.Reading;
@@ -59,10 +60,10 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
 
     // A collation must sort as it did for the handler, which wrote the indexes. The other overload calls this
-    // one. Decimals ignore the culture, and need not pay for a change of it.
+    // one. Ours ignore the culture, and need not pay for a change of it.
     public override void CreateCollation<T>(string name, T state, Func<T, string, string, int>? comparison)
     {
-        var needsCulture = comparison is not null && name != ConnectionSetup.DecimalCollation;
+        var needsCulture = comparison is not null && name is not (Collations.Decimal or Collations.Instant);
         base.CreateCollation(name, state, needsCulture ? CompareInvariantly : comparison);
 
         int CompareInvariantly(T own, string left, string right)

@@ -53,7 +53,7 @@ public sealed class BatchBoundaryTests : IAsyncLifetime, IDisposable
         await using var rows = Start().CreateDbContext();
 
         var ann = await rows.Set<Member>().SingleAsync(member => member.Id == "ann");
-        Assert.Equal("Unspecified/ Unspecified/Unspecified ", ann.Notes);
+        Assert.Equal("Utc/ Utc/Utc ", ann.Notes);
         Assert.Equal([1, 1, 1, 1, 1, 1], _copy.Handler.Seen);
     }
 

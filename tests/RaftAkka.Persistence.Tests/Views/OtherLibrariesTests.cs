@@ -92,7 +92,7 @@ public sealed class OtherLibrariesTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Both_contexts_have_the_services_of_EF_Core_and_a_connection_with_the_name_of_SQLites()
     {
-        // A view adds one convention, and replaces nothing.
+        // A view adds one extension, and never calls ReplaceService.
         var convention = new DbContextOptions<SumBook>().WithExtension(new InvariantConvention());
         using var plain = new SumBook(new DbContextOptionsBuilder(convention).UseSqlite().Options);
         string[] ofHandler = [];

@@ -46,7 +46,7 @@ public sealed class WholeBatchTests(PantryViews pantry) : IClassFixture<PantryVi
     [InlineData(typeof(Pantry.Plain), "add a", "patch a", "count a")]   // The loaded row is outdated.
     [InlineData(typeof(Pantry.Plain), "add a", "delete a", "add a")]
     [InlineData(typeof(Pantry.Plain), "add a", "add b", "remove a", "remove b", "add a x", "add b y")]
-    [InlineData(typeof(Pantry.Plain), "add a", "fill a", "note a")]   // SQLite drops a time's kind.
+    [InlineData(typeof(Pantry.Plain), "add a", "fill a", "note a")]   // A loaded time is UTC, too.
     [InlineData(typeof(Pantry.Plain), "index a", "index b")]
     [InlineData(typeof(Pantry.Defaulted), "add a", "count a")]   // Only a save gives a row its default.
     [InlineData(typeof(Pantry.Defaulted), "stock a", "empty a")]   // An insert takes 0 for "not set".

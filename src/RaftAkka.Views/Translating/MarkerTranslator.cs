@@ -1,0 +1,143 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Query;
+using Microsoft.EntityFrameworkCore.Query.SqlExpressions;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace RaftAkka.Views.Translating;
+
+/// <summary>Turns <see cref="Markers"/> into SQL. Only this step knows how a value is stored.</summary>
+internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
+    : IMethodCallTranslatorPlugin, IMethodCallTranslator, IAggregateMethodCallTranslatorPlugin,
+        IAggregateMethodCallTranslator
+{
+    private const string Binary = "BINARY";
+
+    // No UTF-8 has this byte, so it sorts behind every character.
+    private static readonly byte[] BehindAll = [0xFF];
+
+    IEnumerable<IMethodCallTranslator> IMethodCallTranslatorPlugin.Translators => [this];
+
+    IEnumerable<IAggregateMethodCallTranslator> IAggregateMethodCallTranslatorPlugin.Translators => [this];
+
+    public SqlExpression? Translate(
+        SqlExpression? instance, MethodInfo method, IReadOnlyList<SqlExpression> arguments,
+        IDiagnosticsLogger<DbLoggerCategory.Query> logger) => method.DeclaringType != typeof(Markers)
+        ? null
+        : (method.Name, arguments) switch
+        {
+            (nameof(Markers.Run), [SqlConstantExpression { Value: string name }, ..]) =>
+                Run(Operation.Named(name), method.ReturnType, arguments.Skip(1)),
+            (nameof(Markers.Compare), [SqlConstantExpression { Value: ExpressionType kind }, var a, var b]) =>
+                Compare(kind, a, b),
+            (nameof(Markers.IfSorted), [var a, var b, var plain, var exact]) =>
+                IsSorted(a) && IsSorted(b) ? plain : exact,
+            (nameof(Markers.SortKey), [var value, var rank]) => IsSorted(value) ? value : Mapped(rank),
+            (nameof(Markers.HasPrefix), [var text, var prefix, var exact]) =>
+                (text.TypeMapping?.Converter ?? prefix.TypeMapping?.Converter) is null
+                    ? HasPrefix(Mapped(text), Mapped(prefix))
+                    : exact,
+            (nameof(Markers.Collated), [var value]) => Collated(value),
+            _ => null,
+        };
+
+    public SqlExpression? Translate(
+        MethodInfo method, EnumerableExpression source, IReadOnlyList<SqlExpression> arguments,
+        IDiagnosticsLogger<DbLoggerCategory.Query> logger) =>
+        method.Name is nameof(Queryable.Min) or nameof(Queryable.Max)
+        && source.Selector is SqlExpression { Type.IsEnum: true } value && !IsSorted(value)
+            ? throw new NotSupportedException(
+                $"A view cannot compute {method.Name} of the enum {value.Type.Name}, which is stored as "
+                + $"text. Cast it to int within {method.Name}.")
+            : null;
+
+    private static Type StoredType(SqlExpression value) =>
+        (value.TypeMapping?.Converter?.ProviderClrType ?? value.Type).Plain();
+
+    // In SQLite, a result inherits a collation that any of its operands names. "10" and "9" must not sort as
+    // numbers only because a price has chosen them.
+    private static SqlExpression Collated(SqlExpression value)
+    {
+        var stored = StoredType(value);
+        var isText = stored == typeof(string) || stored == typeof(char);
+        var collation = isText && OwnCollations.AreIn(value) ? Binary : Collations.For(stored);
+        return collation is null || value is CollateExpression
+            ? value
+            : new CollateExpression(value, collation);
+    }
+
+    // This also takes a value out of its box.
+    private SqlExpression Mapped(SqlExpression value) =>
+        sql.ApplyDefaultTypeMapping(sql.ApplyDefaultTypeMapping(value));
+
+    private bool IsSorted(SqlExpression boxed)
+    {
+        var value = Mapped(boxed);
+        var stored = StoredType(value);
+        return value.Type.IsEnum ? stored != typeof(string) : !Scalars.Unsorted.Contains(stored);
+    }
+
+    private SqlExpression Run(Operation operation, Type type, IEnumerable<SqlExpression> boxes)
+    {
+        // A null that is typed as an object has no mapping.
+        var operands = boxes.Take(operation.Operands.Count).Select(Mapped)
+            .Select(one => one.TypeMapping is null ? Mapped(sql.Constant(null, typeof(string))) : one)
+            .ToArray();
+        var converters = Array.ConvertAll(operands, one => one.TypeMapping!.Converter);
+        return Collated(new OperationCall(ArgumentsFor, type.Plain(), type != typeof(bool), mapping: null));
+
+        SqlExpression[] ArgumentsFor(RelationalTypeMapping? result) =>
+        [
+            Mapped(sql.Constant(DotNetFunction.Bind(operation, converters, result?.Converter))), .. operands,
+        ];
+    }
+
+    private SqlExpression Compare(ExpressionType kind, SqlExpression left, SqlExpression right)
+    {
+        var mapping = left.TypeMapping ?? right.TypeMapping ?? Mapped(left).TypeMapping;
+        (left, right) = (sql.ApplyTypeMapping(left, mapping), sql.ApplyTypeMapping(right, mapping));
+        return sql.MakeBinary(kind, Collated(left), Collated(right), typeMapping: null)!;
+    }
+
+    // Unlike LIKE, a range heeds case, has no wildcards, and uses an ordinary index.
+    private SqlExpression HasPrefix(SqlExpression text, SqlExpression prefix)
+    {
+        var bytes = new CollateExpression(text, Binary);
+        var end = sql.Add(prefix, sql.Convert(sql.Constant(BehindAll), typeof(string), prefix.TypeMapping));
+        return sql.AndAlso(sql.GreaterThanOrEqual(bytes, prefix), sql.LessThan(bytes, end));
+    }
+
+    private sealed class OwnCollations : ExpressionVisitor
+    {
+        private bool _isFound;
+
+        public static bool AreIn(SqlExpression value)
+        {
+            var search = new OwnCollations();
+            search.Visit(value);
+            return search._isFound;
+        }
+
+        protected override Expression VisitExtension(Expression node)
+        {
+            _isFound |= node is CollateExpression { Collation: Collations.Decimal or Collations.Instant };
+            return node is SelectExpression ? node : base.VisitExtension(node);
+        }
+    }
+
+    // EF Core infers the result's mapping later, from the column that it is compared with or assigned to.
+    private sealed class OperationCall(
+        Func<RelationalTypeMapping?, SqlExpression[]> argumentsFor, Type type, bool isNullable,
+        RelationalTypeMapping? mapping)
+        : SqlFunctionExpression(
+            DotNetFunction.Name, argumentsFor(mapping), isNullable, argumentsFor(mapping).Select(_ => false),
+            type, mapping)
+    {
+        private readonly Func<RelationalTypeMapping?, SqlExpression[]> _argumentsFor = argumentsFor;
+
+        public override SqlFunctionExpression ApplyTypeMapping(RelationalTypeMapping? typeMapping) =>
+            new OperationCall(_argumentsFor, Type, IsNullable, typeMapping ?? TypeMapping);
+    }
+}
