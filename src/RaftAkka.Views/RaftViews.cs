@@ -30,6 +30,7 @@ public sealed class RaftViews : IExtension
 {
     private readonly ExtendedActorSystem _system;
     private readonly ConcurrentDictionary<string, RunningView> _started = new(StringComparer.Ordinal);
+    private readonly QuerySlots _querySlots = new();
 
     private RaftViews(ExtendedActorSystem system)
     {
@@ -117,8 +118,10 @@ public sealed class RaftViews : IExtension
             : connection.Release.Gate;
         view.Start(_system);
         var timeout = options.QueryTimeout;
-        return contexts.ForQueries(
-            new QuerySource(name, (stale, mode) => view.WaitAsync(stale, timeout, mode)), view.Gate);
+        var source = new QuerySource(
+            name, (stale, mode) => view.WaitAsync(stale, timeout, mode), _querySlots, timeout,
+            message => new ViewUnavailableException(message));
+        return contexts.ForQueries(source, view.Gate);
     }
 
     /// <summary>Waits until this instance's file has all events that the journal has now.</summary>

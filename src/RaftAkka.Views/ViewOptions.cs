@@ -42,7 +42,9 @@ public sealed record ViewOptions
     /// <summary>Whether to build without events that were deleted before the view existed.</summary>
     public bool AcceptsGaps { get; set; }
 
-    /// <summary>How long a query waits for the view, at most a day. Default 10 s.</summary>
+    /// <summary>
+    /// How long a query waits for the view, or behind slow queries, at most a day. Default 10 s.
+    /// </summary>
     public TimeSpan QueryTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>

@@ -8,6 +8,7 @@ namespace RaftAkka.Views.Reading;
 internal sealed class QueryCommand : SqliteCommand
 {
     private bool _hasWaited;
+    private CancellationToken _token;
     private sqlite3? _lastHandle;
 
     // The other synchronous methods call this one.
@@ -22,9 +23,9 @@ internal sealed class QueryCommand : SqliteCommand
             _lastHandle = connection.Handle;
         }
 
-        var reader = base.ExecuteReader(behavior);
-        (Connection as QueryConnection)?.OnReading(reader);
-        return reader;
+        return Connection is QueryConnection own
+            ? own.Execute(() => base.ExecuteReader(behavior), _token)
+            : base.ExecuteReader(behavior);
     }
 
     public override Task<SqliteDataReader> ExecuteReaderAsync(
@@ -37,18 +38,31 @@ internal sealed class QueryCommand : SqliteCommand
     public override Task<int> ExecuteNonQueryAsync(CancellationToken cancellationToken) =>
         RunAsync(ExecuteNonQuery, cancellationToken);
 
+    protected override void Dispose(bool disposing)
+    {
+        var own = disposing ? Connection as QueryConnection : null;
+        base.Dispose(disposing);
+        own?.OnCommandEnded();
+    }
+
     private async Task<T> RunAsync<T>(Func<T> execute, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         await WaitAsync(new WaitMode(IsAsync: true, token)).ConfigureAwait(false);
-        _hasWaited = true;
+        var source = (Connection as QueryConnection)?.Source;
+        if (source is not null
+            && !await source.Slots.TryBeginAsync(source.Timeout, token).ConfigureAwait(false))
+            throw source.Busy();
+
+        (_hasWaited, _token) = (true, token);
         try
         {
             return execute();
         }
         finally
         {
-            _hasWaited = false;
+            (_hasWaited, _token) = (false, default);
+            source?.Slots.End();
         }
     }
 

@@ -12,8 +12,8 @@ using SQLitePCL;
 namespace RaftAkka.Views.Reading;
 
 /// <summary>
-/// The connection of a context for queries. It waits for the view when it opens, and while it stays open,
-/// before each command and transaction. If the view has another file by then, it opens that one.
+/// The connection of a context for queries. It opens a built file, and waits for the view to catch up before
+/// each command and transaction. If the view has another file by then, it opens that one.
 /// </summary>
 /// <param name="source">The view.</param>
 /// <param name="context">The context that owns the connection.</param>
@@ -28,6 +28,11 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     // While a transaction begins, or the connection opens another file, its own commands do not wait again.
     private bool _hasWaited;
+
+    /// <summary>Null while the connection is closed.</summary>
+    public StatementWatch? Watch { get; private set; }
+
+    public QuerySource Source => source;
 
     private bool AllowsStale => QuerySource.AllowsStaleReads(context);
 
@@ -47,6 +52,8 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public override void Close()
     {
+        Watch?.Dispose();
+        Watch = null;
         base.Close();
         _readers.Clear();
         _contextOpens = false;
@@ -75,14 +82,32 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public void OnOpeningByContext() => _contextOpens = true;
 
-    // EF Core opens the connection for a query just as it does for the application, so the opening's wait
-    // cannot stand for this one.
     public Task BeforeCommandAsync(WaitMode mode) => CatchUpAsync(mode);
 
-    public void OnReading(SqliteDataReader reader)
+    public SqliteDataReader Execute(Func<SqliteDataReader> execute, CancellationToken token)
     {
-        _readers.RemoveAll(former => former.IsClosed);
-        _readers.Add(reader);
+        if (Watch is not { } watch) return execute();
+
+        // A query within the loop over another one must not cancel that loop later.
+        var afterwards = IsReading ? watch.Token : token;
+        watch.Token = token;
+        try
+        {
+            var reader = watch.Execute(execute);
+            _readers.RemoveAll(former => former.IsClosed);
+            _readers.Add(reader);
+            return reader;
+        }
+        finally
+        {
+            watch.Token = afterwards;
+            OnCommandEnded();
+        }
+    }
+
+    public void OnCommandEnded()
+    {
+        if (!IsReading) Watch?.ReleaseSlot();
     }
 
     protected override async ValueTask<DbTransaction> BeginDbTransactionAsync(
@@ -103,11 +128,14 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
         try
         {
             mode.Token.ThrowIfCancellationRequested();
-            _file = await source.WaitAsync(AllowsStale, mode).ConfigureAwait(false);
+
+            // The first command waits for the view to catch up, unless it has done so for another file.
+            _file = await source.WaitAsync(AllowsStale || !_hasWaited, mode).ConfigureAwait(false);
 
             // The view can drop the file between the wait and the opening.
             while (!_file.TryOpen(this, base.Open))
                 _file = await source.WaitAsync(allowsStale: false, mode).ConfigureAwait(false);
+            Watch = new StatementWatch(source, Handle!);
         }
         catch
         {

@@ -15,12 +15,21 @@ internal readonly record struct WaitMode(bool IsAsync, CancellationToken Token =
 /// <summary>Gives the queries of one view their file.</summary>
 /// <param name="name">The view's name.</param>
 /// <param name="wait">Waits for a file, which may be stale if the first argument says so.</param>
-internal sealed class QuerySource(string name, Func<bool, WaitMode, ValueTask<SharedFile>> wait)
+/// <param name="slots">Shared by the views of an actor system.</param>
+/// <param name="timeout">The longest wait for those.</param>
+/// <param name="refuse">Creates the exception of a query that has waited in vain, from its message.</param>
+internal sealed class QuerySource(
+    string name, Func<bool, WaitMode, ValueTask<SharedFile>> wait, QuerySlots slots, TimeSpan timeout,
+    Func<string, Exception> refuse)
 {
     private static readonly ConditionalWeakTable<DbContext, HashSet<Allowance>> Stale = [];
     private static readonly AsyncLocal<bool> InHandler = new();
 
     public string Name => name;
+
+    public QuerySlots Slots => slots;
+
+    public TimeSpan Timeout => timeout;
 
     public static IDisposable AllowStaleReads(DbContext context)
     {
@@ -41,6 +50,11 @@ internal sealed class QuerySource(string name, Func<bool, WaitMode, ValueTask<Sh
             $"A view's handler queries the view '{name}', whose rows at that moment differ between "
             + "instances. Use only the context that HandleAsync gets, and inject none.")
         : wait(allowsStale, mode);
+
+    public Exception Busy() => refuse(
+        $"The view '{name}' has refused a query, because slow queries have kept it waiting for up to "
+        + $"{timeout:c}. This instance runs {slots.Count} of them at a time. Try again later, or add an "
+        + "index for them.");
 
     private sealed class Allowance(HashSet<Allowance> open) : IDisposable
     {

@@ -32,10 +32,10 @@ internal sealed class ViewGate
     {
         lock (_lock)
         {
-            if (allowsStale || _hasEnded) return _opened.Task;
+            if (_hasEnded || (allowsStale && _opened.Task.IsCompleted)) return _opened.Task;
 
             Want();
-            return (_unasked ??= NewRound()).Task;
+            return allowsStale ? _opened.Task : (_unasked ??= NewRound()).Task;
         }
     }
 

@@ -1,0 +1,55 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace RaftAkka.Views.Reading;
+
+/// <summary>
+/// Keeps the queries of all views from taking every core and thread. SQLite computes on its caller's thread,
+/// so a burst of slow queries would delay heartbeats until the cluster evicts this instance.
+/// </summary>
+/// <param name="count">How many slow statements may compute at once.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphores have no wait handles.")]
+internal sealed class QuerySlots(int count)
+{
+    /// <summary>How many more asynchronous commands may have begun, and block a thread for a slot.</summary>
+    public const int BlockedMax = 16;
+
+    private readonly SemaphoreSlim _slots = new(count);
+    private readonly SemaphoreSlim _threads = new(count + BlockedMax);
+
+    /// <summary>Leaves one core to the rest of the process.</summary>
+    public QuerySlots()
+        : this(Math.Max(1, Environment.ProcessorCount - 1))
+    {
+    }
+
+    public int Count => count;
+
+    /// <summary>Waits, without a thread, until an asynchronous command may begin.</summary>
+    public Task<bool> TryBeginAsync(TimeSpan timeout, CancellationToken token) =>
+        _threads.WaitAsync(timeout, token);
+
+    public void End() => _threads.Release();
+
+    /// <summary>Blocks until a slow statement may go on. SQLite calls it, so it never throws.</summary>
+    public bool TryTake(TimeSpan timeout, CancellationToken token)
+    {
+        var asked = _slots.WaitAsync(timeout, token);
+        try
+        {
+            return BlockedThreads.Wait(asked, timeout);
+        }
+        catch (Exception e) when (e is TimeoutException or LastThreadException or AggregateException)
+        {
+            _ = ReleaseIfGrantedAsync(asked);
+            return false;
+        }
+    }
+
+    public void Release() => _slots.Release();
+
+    private async Task ReleaseIfGrantedAsync(Task<bool> asked)
+    {
+        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (asked is { IsCompletedSuccessfully: true, Result: true }) Release();
+    }
+}
