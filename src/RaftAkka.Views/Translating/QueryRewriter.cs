@@ -28,6 +28,11 @@ internal sealed class QueryRewriter : ExpressionVisitor
     protected override Expression VisitConditional(ConditionalExpression node) =>
         node.Update(Visit(node.Test), Branch(node.IfTrue), Branch(node.IfFalse));
 
+    protected override Expression VisitBinary(BinaryExpression node) =>
+        node.NodeType == ExpressionType.Coalesce
+            ? node.Update(Branch(node.Left), node.Conversion, Branch(node.Right))
+            : base.VisitBinary(node);
+
     // The first argument names the property that ExecuteUpdate sets.
     protected override Expression VisitNew(NewExpression node) => node.Type == typeof(Tuple<Delegate, object>)
         ? node.Update([node.Arguments[0], Visit(node.Arguments[1])])
@@ -46,7 +51,12 @@ internal sealed class QueryRewriter : ExpressionVisitor
 
     private Expression Rewrite(Expression node) => Visit(node);
 
-    private Expression Branch(Expression node) => Scalars.IsOperation(node) ? Exactly(node) : Visit(node);
+    private Expression Branch(Expression node) => node switch
+    {
+        _ when Scalars.IsOperation(node) => Exactly(node),
+        UnaryExpression { NodeType: ExpressionType.Convert } lift => lift.Update(Branch(lift.Operand)),
+        _ => Visit(node),
+    };
 
     private Expression RewriteOperation(Expression node)
     {

@@ -42,7 +42,10 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
 
         _output.WriteLine($"{comparison}");
         Assert.True(comparison.Differences is [], string.Join('\n', comparison.Differences.Take(10)));
-        Assert.All(comparison.Refused, refusal => Assert.Matches("(?s)NotSupported.*(Min|Max)", refusal));
+
+        // EF Core refuses the extremes of some types, and those of nested arrays.
+        const string Named = @"(?s)NotSupported.*(Min|Max)|new decimal\[\].*could not be translated";
+        Assert.All(comparison.Refused, refusal => Assert.Matches(Named, refusal));
         Assert.InRange(comparison.Refused.Count, 0, comparison.Count / 30);
     }
 

@@ -50,6 +50,7 @@ internal static class QueryTerms
         (int a, int b) => a & b, (int a, int b) => a ^ b, (int a) => ~a, (int a) => a << 3, (int a) => -a,
         (int a) => Math.Abs(a), (int a, int b) => Math.Max(a, b), (int a, int b) => b != 0 && a / b > 1,
         (byte a, int b) => a == b, (byte a) => a < 100, (short a, byte b) => a + b, (uint a, int b) => a > b,
+        (int? a, byte b) => (a * 97) ?? b, (bool a, byte b, int? c) => a ? b : c,
         (double a) => Math.Round(a), (double a) => Math.Round(a, 2), (double a) => Math.Floor(a),
         (double a) => Math.Sqrt(Math.Abs(a)), (double a) => Math.Sign(a), (float a) => MathF.Round(a),
         (decimal a) => Math.Round(a), (decimal a) => Math.Abs(a), (decimal a) => -a,
