@@ -43,7 +43,8 @@ internal sealed class AutomaticPurge
     private static bool Leads(HostedGroup server) =>
         server.View.Leader?.WithoutGeneration() == server.Settings.Server.WithoutGeneration();
 
-    private static async Task LeadAsync(HostedGroup server, Term term, LocalGroup group, PurgeSchedule schedule)
+    private static async Task LeadAsync(
+        HostedGroup server, Term term, LocalGroup group, PurgeSchedule schedule)
     {
         // The node may still call the handler after its removal. The source has no timer to free.
         var ended = new CancellationTokenSource();

@@ -174,7 +174,8 @@ public sealed class AutomaticPurgeTests : IDisposable
     private static Task AwaitHealthAsync(RaftClient client, bool isOverdue) => Within.Eventually(
         isOverdue ? "the purge is overdue" : "no purge is overdue",
         () => client.StatusAsync(TimeSpan.FromSeconds(1)),
-        status => status.HasQuorum && isOverdue == status.Servers.SelectMany(one => one.Status?.Problems ?? [])
+        status => status.HasQuorum && isOverdue == status.Servers
+            .SelectMany(one => one.Status?.Problems ?? [])
             .Any(problem => problem.Contains("purge is overdue", StringComparison.Ordinal)));
 
     private static bool HasSecret(string folder) => FilesWithSecret(folder).Any();

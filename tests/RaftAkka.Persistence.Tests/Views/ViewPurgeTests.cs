@@ -62,6 +62,7 @@ public sealed class ViewPurgeTests : IDisposable
     public async Task A_query_sees_its_writes_while_the_file_is_rewritten()
     {
         await using var copy = Copy().Start<PausingBook, ErasingBookkeeper>();
+        await copy.ShowAsync();   // A file that begins after all events needs no rewrite.
         await copy.BookAsync("a", 1);
         await copy.BookAsync("b", 1);
         await copy.ShowAsync();
