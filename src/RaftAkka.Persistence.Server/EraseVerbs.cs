@@ -57,7 +57,7 @@ internal static class EraseVerbs
                 var erased = first is { HasRemovedId: true };
                 console.Out.WriteLine(
                     run.IsJson ? JsonSerializer.Serialize(new { persistenceId = id, erased })
-                    : erased ? $"Erased '{MessageText.Line(id)}'. Run 'purge' to clear the disks."
+                    : erased ? $"Erased '{MessageText.Line(id)}'. Its bytes leave with the next purge."
                     : $"Nothing is left of the id '{MessageText.Line(id)}'.");
                 return ExitCode.Done;
             });

@@ -17,11 +17,8 @@ internal static class AggregateRecipients
     {
         if (!Counters.Read(view).HasCatalog) return null;
 
-        // A class may have had several regions. A region belongs to the class that has taken it last.
         var id = Encoding.UTF8.GetString(query.Id.Span);
-        var owners = CatalogTable.ReadUnder("aggregate/"u8, view)
-            .OrderByDescending(entry => entry.Revision).Select(NamesIn)
-            .DistinctBy(names => names.Region)
+        var owners = ClassesIn(view)
             .Where(names => id.Length > names.Prefix.Length
                 && id.StartsWith(names.Prefix, StringComparison.Ordinal))
             .GroupBy(names => names.Prefix.Length).MaxBy(alike => alike.Key);
@@ -31,6 +28,11 @@ internal static class AggregateRecipients
             at == 0 || ReminderTable.FindQueue(view, $"{names.Region}/") is { Count: > 0 });
         return [.. used?.Select(names => $"{names.Region}/{id[names.Prefix.Length..]}") ?? []];
     }
+
+    /// <summary>A class may have had several regions. Each belongs to the class that took it last.</summary>
+    public static IEnumerable<(string Prefix, string Region)> ClassesIn(IStateReader view) =>
+        CatalogTable.ReadUnder("aggregate/"u8, view)
+            .OrderByDescending(entry => entry.Revision).Select(NamesIn).DistinctBy(names => names.Region);
 
     private static (string Prefix, string Region) NamesIn(CatalogEntry entry)
     {

@@ -14,6 +14,7 @@ internal static class MessagesOfErased
     public static MessagePage List(ListMessagesOfErased query, IStateReader view)
     {
         var (found, foundBytes, payloadBytes) = (new List<StoredReminder>(), 0, 0);
+        var prefixes = AggregateRecipients.ClassesIn(view).ToDictionary(one => one.Region, one => one.Prefix);
         using var rows = view.Scan(ReminderTable.KeyOf(query.From.Span), ReminderTable.KeyOf([0xFF]));
         for (var names = 0; rows.MoveNext(); names++, payloadBytes += rows.Value.Length)
         {
@@ -23,8 +24,8 @@ internal static class MessagesOfErased
                 return new MessagePage(found, Next: name.ToArray());
 
             var (recipient, key) = StoredReminder.OfName(name);
-            if (!MessageKeys.IsMessage(key) || !(IsFromErased(key, view) || IsErased(recipient, query, view)))
-                continue;
+            if (!MessageKeys.IsMessage(key)) continue;
+            if (!IsFromErased(key, view) && !IsErased(recipient, prefixes, view)) continue;
 
             var message = ReminderTable.Decode(name, rows.Value).Reminder;
             found.Add(message with { Message = [] });
@@ -40,9 +41,9 @@ internal static class MessagesOfErased
         && EraseMarks.Find(view, Encoding.UTF8.GetBytes(sender)) is { Erases: > 0 } mark
         && string.CompareOrdinal(key, MessageKeys.OfAggregate(sender, mark.Revision + 1, index: 0)) < 0;
 
-    private static bool IsErased(string recipient, ListMessagesOfErased query, IStateReader view) =>
+    private static bool IsErased(string recipient, Dictionary<string, string> prefixes, IStateReader view) =>
         recipient.Split('/', 2) is [var region, var id]
-            ? query.Classes.Any(one => one.Region == region && IsErased(one.IdPrefix + id, view))
+            ? prefixes.TryGetValue(region, out var prefix) && IsErased(prefix + id, view)
             : IsErased(recipient, view);
 
     private static bool IsErased(string persistenceId, IStateReader view)

@@ -31,7 +31,4 @@ internal sealed record EndPurge(long Revision, long Began) : JournalCommand;
 
 /// <summary>Lists some pending messages from and to erased ids, without their payloads.</summary>
 /// <param name="From">The name at which the search begins.</param>
-/// <param name="Classes">Tell the persistence id of a recipient.</param>
-internal sealed record ListMessagesOfErased(
-    ReadOnlyMemory<byte> From, IReadOnlyList<(string Region, string IdPrefix)> Classes)
-    : JournalQuery<MessagePage>;
+internal sealed record ListMessagesOfErased(ReadOnlyMemory<byte> From) : JournalQuery<MessagePage>;

@@ -4,7 +4,10 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>Makes every change of a <see cref="MessageStatus"/>, also those within a claim.</summary>
-internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
+/// <param name="state">The state.</param>
+/// <param name="table">Its reminders.</param>
+/// <param name="onParkedAfterErase">Such a message brings an erased id back into the files.</param>
+internal sealed class MessageCommands(IStateWriter state, ReminderTable table, Action onParkedAfterErase)
 {
     /// <summary>The error of a message that the journal has parked. It is part of the state.</summary>
     public const string CrashError =
@@ -105,6 +108,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table)
                 // A rival's report can come after the operator's retry, and then only ends its run.
                 var ended = status with { OpenRuns = 0, Run = 0, ParkedAtErase = edit.Count };
                 Put(row, Parked(ended) with { Error = ErasedError, ErrorTime = time.OfLeader }, Never);
+                onParkedAfterErase();
                 return true;
             case MessageAction.Drop:
                 table.Delete(row);

@@ -57,7 +57,7 @@ internal sealed class JournalState
         _snapshots = new SnapshotCommands(state, Counters, ids);
         _losses = new Losses(state, Counters, ids, _events, _snapshots.Renumber);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
-        _messages = new MessageCommands(state, _reminderTable);
+        _messages = new MessageCommands(state, _reminderTable, Purges.OnErased);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
         var erasedKeys = new ErasedKeys(state, outcomes);
         _decisions = new DecisionCommands(

@@ -11,7 +11,7 @@ internal static class PurgeFrames
         EndPurge end => new(FrameKind.EndPurge, Source.Id, default) { N1 = end.Revision, N2 = end.Began },
         ReadUnpurged => new(FrameKind.ReadUnpurged, Source.Id, default),
         ListMessagesOfErased list =>
-            new(FrameKind.ListMessagesOfErased, Source.Id, default) { Data = DataOf(list) },
+            new(FrameKind.ListMessagesOfErased, Source.Id, default) { Data = list.From },
         _ => null,
     };
 
@@ -19,23 +19,7 @@ internal static class PurgeFrames
     {
         FrameKind.EndPurge => new EndPurge(Revision: frame.N1, Began: frame.N2),
         FrameKind.ReadUnpurged => new ReadUnpurged(),
-        FrameKind.ListMessagesOfErased => ListOf(frame.Data.Span),
+        FrameKind.ListMessagesOfErased => new ListMessagesOfErased(From: frame.Data),
         _ => null,
     };
-
-    private static byte[] DataOf(ListMessagesOfErased list)
-    {
-        using var fields = new Packer();
-        fields.Bytes(list.From.Span);
-        foreach (var (region, prefix) in list.Classes) fields.Text(region).Text(prefix);
-        return fields.ToArray();
-    }
-
-    private static ListMessagesOfErased ListOf(ReadOnlySpan<byte> data)
-    {
-        var fields = new Unpacker(data);
-        var (from, classes) = (fields.Bytes().ToArray(), new List<(string, string)>());
-        while (fields.HasMore) classes.Add((fields.Text(), fields.Text()));
-        return new ListMessagesOfErased(from, classes);
-    }
 }

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Erasing;
-using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Purging;
@@ -24,10 +22,7 @@ internal static class MessageHolders
     public static async Task<List<string>> ExplainAsync(
         JournalClient journal, TimeSpan patience, CancellationToken token)
     {
-        var catalog = await journal.ReadCatalogAsync(token).ConfigureAwait(false);
-        var classes = catalog?.Under("aggregate/").Select(entry => entry.As<Naming>()) ?? [];
-        var query = new ListMessagesOfErased(
-            From: default, [.. classes.Distinct().Select(one => (one.Region, one.IdPrefix))]);
+        var query = new ListMessagesOfErased(From: default);
         var (lines, waited) = (new List<string>(), Stopwatch.StartNew());
         do
         {
@@ -67,6 +62,4 @@ internal static class MessageHolders
         $"A {(message.Status is { IsParked: true } ? "parked" : "pending")} message has an erased id. "
         + $"`{MessageAdvice.Command("messages retry", message)}` runs it, unless its class is paused. "
         + $"`{MessageAdvice.Command("messages drop", message)}` removes it, which loses its effect for good.";
-
-    private sealed record Naming(string IdPrefix, string Region);
 }

@@ -132,7 +132,7 @@ public sealed class RequestBytesTests
         (new DecideSkip(N, Offset: 1, Code: "c", SkipOutcome.Ordered), "4A08 7C02 016E 0100020000 63"),
         (new EndPurge(Revision: 1, Began: 2), "4A08 820100 00 0102000000"),
         (new ReadUnpurged(), "4A08 830100 00 0000000000"),
-        (new ListMessagesOfErased(From: N, [("r", "p")]), "4A08 840100 00 0000000000 016E 0172 0170"),
+        (new ListMessagesOfErased(From: Data), "4A08 840100 00 0000000000 DD"),
         (new ListSkips(After: Data), "4A08 7D02 00 0000000000 DD"),
         (new ImportViews(new PairPage(Data), Token: 5) { HasSkips = true }, "4A08 4802 00 0000000005 DD"),
         (new ListViews(After: Data), "4A03 4B02 00 0000000000 DD"),

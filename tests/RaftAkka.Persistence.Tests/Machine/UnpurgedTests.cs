@@ -104,7 +104,9 @@ public sealed class UnpurgedTests : IDisposable
         _journal.Apply(ReminderStateTests.Change([.. timers]));
         _journal.Apply(
             ReminderStateTests.Change(Due("users/ann", key), Due("users/bob", key), Due("others/ann", key)));
-        var query = new ListMessagesOfErased(From: default, [("users", "user-")]);
+        var users = CatalogValues.EntryOf("aggregate/user/0", new { IdPrefix = "user-", Region = "users" });
+        await _journal.Client.TryChangeCatalogAsync(revision: null, [users], default);
+        var query = new ListMessagesOfErased(From: default);
 
         var first = await _journal.Client.QueryAsync(query, default);
         var second = await _journal.Client.QueryAsync(query with { From = first.Next }, default);
