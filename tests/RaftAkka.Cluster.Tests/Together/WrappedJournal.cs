@@ -19,7 +19,7 @@ internal abstract class WrappedJournal : IDiskStateMachine, ILongPolling
 
     public bool NeedsView(ReadOnlySpan<byte> query) => Machine.NeedsView(query);
 
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
+    public virtual ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
         Machine.Query(query, view);
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => Machine.Query(query);

@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Delivering;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Typed;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Headers;
@@ -20,6 +21,12 @@ public enum DeliveryBug
     UsesReminderBrake,
     UsesSendersClock,
     HasNoLimit,
+    DropsSentMessages,
+    ErasesAtOnce,
+    ForgetsErasedKeys,
+    DeliversToErasedId,
+    RestartsVersions,
+    UsesRandomKeys,
 }
 
 /// <summary>Takes the place of sharding.</summary>
@@ -27,6 +34,11 @@ internal interface IBankNetwork
 {
     /// <summary>Runs an action later or never, with the shard that has an id.</summary>
     void ToHome(string id, Action<AggregateShard> arrive);
+
+    /// <summary>Hears of each attempt of a call.</summary>
+    void OnRequest(AggregateRequest request)
+    {
+    }
 }
 
 /// <summary>One life of an instance: the real engine, delivery and erase, in virtual time.</summary>
@@ -50,7 +62,8 @@ internal sealed class BankInstance : IShardRoute, IDisposable
     {
         (_network, _bug) = (setup.Network, setup.Bug);
         journal = _line = new InstanceLine(journal);
-        var provider = new ServiceCollection().AddSingleton(setup.Services).BuildServiceProvider();
+        var provider = new ServiceCollection().AddSingleton(setup.Services)
+            .AddSingleton<EraseAccount>(id => EraseAsync(id)).BuildServiceProvider();
         _store = setup.Instance.StoreOf(journal, clock, setup.Reminders);
         Services = setup.Instance.ServicesOf(
             new(typeof(Account), "account", setup.Options, provider), journal, clock, random, dueOf: DueOf,
@@ -58,7 +71,10 @@ internal sealed class BankInstance : IShardRoute, IDisposable
         Shard = new AggregateShard(Services);
         _calls = new CallTable(Services.Scheduler);
         _caller = new AggregateCaller(Services, _calls, new DirectRouter(request =>
-            _network.ToHome(request.Id, shard => shard.Receive(request, _calls.OnReply))));
+        {
+            _network.OnRequest(request);
+            _network.ToHome(request.Id, shard => shard.Receive(request, _calls.OnReply));
+        }));
         _delivery = _bug == DeliveryBug.UsesReminderBrake
             ? new ReminderDelivery(
                 "account/",
@@ -89,13 +105,16 @@ internal sealed class BankInstance : IShardRoute, IDisposable
     }
 
     // Each transfer and every other deposit has headers, so some writes mix decisions with and without them.
-    public Task ExecuteAsync(string id, ICommand command)
+    public Task ExecuteAsync(string id, object command, string? key = null)
     {
         _headers = ++_commands % 4 < 2 && command is Deposit
             ? null
             : new() { [BankJudge.Origin] = $"{command.GetType().Name} {id}", ["number"] = $"{_commands}" };
-        return _caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key: null, default);
+        return _caller.CallAsync<NoAnswer>(InputKind.Command, id, command, key, default);
     }
+
+    public Task<TAnswer> QueryAsync<TAnswer>(string id, IQuery<TAnswer> query) =>
+        _caller.CallAsync<TAnswer>(InputKind.Query, id, query, key: null, default);
 
     /// <summary>Decides a command at this instance, as a stand-in does.</summary>
     public Task ExecuteHereAsync(string id, ICommand command) =>

@@ -1,5 +1,5 @@
 using System.Text;
-using RaftAkka.Cluster.Reminders;
+using System.Text.RegularExpressions;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
@@ -8,18 +8,23 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
 /// <summary>
-/// Keeps the bank's books in the order of the log. Each pending message is a credit of 1, so a message that
-/// leaves the journal without a booking is lost money.
+/// Keeps the bank's books in the order of the log, and compares the journal with them. Each pending message
+/// is a credit of 1, so a message that leaves the journal without a booking is lost money.
 /// </summary>
-internal sealed class BankJudge(
-    Action<string, bool, string> require, Payloads payloads, ReminderSettings settings, Func<TimeSpan> now)
+internal sealed class BankJudge(Action<string, bool, string> require, Payloads payloads, Func<TimeSpan> now)
 {
     public const string MoneyAddsUp = "the money adds up";
+    public const string EraseWaits = "no client's erase passes a pending message to its id";
+    public const string TakesEffectOnce = "a command takes effect once, and is only called done if it has";
+    public const string StaysErased = "erased data stays away";
+    public const string HasOneState = "a version never means two states";
+    public const string ChargesOnce = "a provider sees each charge under one key";
     public const string IsOnTime = "no message is late";
     public const string RunsOnce = "a nightly job runs once for each night";
     public const string KeepsOrder = "a sender's messages take effect in their order";
@@ -31,98 +36,120 @@ internal sealed class BankJudge(
     /// <summary>The header with a command's class and id.</summary>
     public const string Origin = "origin";
 
-    /// <summary>The time of one fraud check.</summary>
-    public static readonly TimeSpan CheckTime = TimeSpan.FromMilliseconds(40);
+    /// <summary>Begins each name of an owner. A number and a full stop follow.</summary>
+    public const string Person = "person-";
 
-    // A claim, a notice, a load and a write, with the pause between two claims.
-    private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(300);
+    private static readonly byte[] PersonBytes = Encoding.UTF8.GetBytes(Person);
 
-    private readonly Dictionary<string, long> _balances = [];
-    private readonly Dictionary<string, Erase> _erases = [];
-    private Dictionary<(string Recipient, string Key), Pending> _pending = [];
-    private long _deposited;
-    private long _writtenOff;
+    // No restore takes these back.
+    private readonly Dictionary<(string Id, long Version), Funds> _states = [];
+    private readonly Dictionary<string, HashSet<string>> _causes = [];
+    private readonly HashSet<string> _everDone = [];
+    private readonly HashSet<string> _droppable = [];
+
+    private BankBooks _backup = new();
 
     public long Applied { get; private set; }
 
-    public int PendingCount => _pending.Count;
+    public BankBooks Books { get; private set; } = new();
 
-    /// <summary>False if servers or instances fail, which may delay any message for any time.</summary>
-    public required bool JudgesLateness { get; init; }
+    /// <summary>The number of restores.</summary>
+    public int Era { get; private set; }
+
+    public TimeSpan LastRestore { get; private set; }
+
+    /// <summary>Whether the application has asked its erases to drop the messages to their id.</summary>
+    public bool ForcesErases { get; set; }
+
+    /// <inheritdoc cref="IBankServices.HandlesErased"/>
+    public bool HandlesErased { get; set; }
+
+    /// <summary>Null if messages may wait for any time.</summary>
+    public DelayJudge? Delays { get; init; }
 
     public required HashSet<string> Seen { get; init; }
 
-    /// <summary>The longest that a message has waited beyond the claims and handlers before it.</summary>
-    public TimeSpan MostLate { get; private set; }
+    public static byte[] NameOf(string id) => Encoding.UTF8.GetBytes($"account-{id}");
 
-    /// <summary>
-    /// An erase whose outcome is unknown may be applied at any later time, so it never ends.
-    /// </summary>
-    public void OnEraseBegun(string id) => _erases.TryAdd(id, new Erase(now()));
+    public void Require(string promise, bool holds, string facts) => require(promise, holds, facts);
 
-    /// <param name="id">The erased id.</param>
-    /// <param name="warning">Names the messages that the erase has dropped.</param>
-    public void OnEraseEnded(string id, string? warning)
+    /// <summary>A charge has a second cause if it had no caller's key, or an erase came between.</summary>
+    public int CountCausesOf(string charge) => _causes[charge].Count;
+
+    /// <summary>Only an operator may drop a message, although instances send the same command.</summary>
+    public void PermitDrop(string key) => _droppable.Add(key);
+
+    public void OnHeardDone(string key) =>
+        require(TakesEffectOnce, _everDone.Contains(key), $"{key} is called done");
+
+    /// <summary>Call it before a query, and give its answer to the result.</summary>
+    public Action<Statement> BeginRead(string id)
     {
-        if (_erases[id].IsUnknown) return;
-
-        _erases.Remove(id, out var erase);
-        foreach (var key in erase!.Dropped)
-            require(
-                MoneyAddsUp, warning?.Contains(key, StringComparison.Ordinal) == true, $"{key} is unnamed");
+        var (before, era) = (Books[id], Era);
+        return answer =>
+        {
+            var funds = answer.Version == 0 ? new Funds(0) : _states.GetValueOrDefault((id, answer.Version));
+            require(HasOneState, answer.Funds == funds, $"{id} answers {answer}, not {funds}");
+            var isFresh = answer.Version == 0
+                ? before.Version == 0 || Books[id].Erases > before.Erases
+                : answer.Version == before.Version || answer.Version > before.LastNumber;
+            require(StaysErased, isFresh || Era > era, $"{id} answers {answer} after {before}");
+        };
     }
 
-    public void OnEraseRefused(string id)
+    /// <summary>Call it before an erase, and call the result if that has succeeded.</summary>
+    public Action BeginErase(string id)
     {
-        var isWhole = _erases[id] is { IsUnknown: true } or { Dropped: [] };
-        require(MoneyAddsUp, isWhole, $"{id} has lost messages");
-        OnEraseEnded(id, warning: null);
-        Seen.Add("refused erase");
+        var (before, era) = (Books[id], Era);
+        return () => require(
+            StaysErased, !before.HasDecisions || Books[id].Erases > before.Erases || Era > era,
+            $"{id} has outlived its erase");
     }
 
-    public void OnEraseUnknown(string id) => _erases[id].IsUnknown = true;
+    public void OnBackup(long count) => (Applied, _backup) = (count, Books);
 
-    /// <summary>The oldest checked credits of an id may each be the one that has failed.</summary>
-    public void OnCheckFailed(string id)
+    public void OnRestore(long count, IStateReader state)
     {
-        foreach (var oldest in OldestOfEachSender().Where(one => one.To == id))
-            oldest.ReadyAt = now() + settings.MaxBackoff;
-        Seen.Add("failed check");
+        if (Books.Ledgers.Any(one => one.Value.Erases > _backup[one.Key].Erases)) Seen.Add("undone erase");
+        (Applied, Books, LastRestore) = (count, _backup, now());
+        Era++;
+        CompareMessages(state);
+        Delays?.OnRestore();
     }
 
+    /// <param name="count">The command's number in the log.</param>
+    /// <param name="command">As its client has sent it.</param>
+    /// <param name="reply">The journal's.</param>
+    /// <param name="state">The state after the command.</param>
     public void OnCommand(long count, JournalCommand command, JournalReply reply, IStateReader state)
     {
         Applied = count;
-        var handled = command is StoreDecisions write && reply is Done ? Book(write) : [];
-        if (command is EraseId erase && _balances.Remove(IdOf(erase.Id), out var balance))
-        {
-            _writtenOff += balance;
-            Seen.Add("erase");
-        }
-
+        var erases = Books.Ledgers.Sum(one => one.Value.Erases);
+        if (command is StoreDecisions write && reply is Done)
+            StoredDecision.ReadAll(write.Decisions).ForEach(one => Book(write, one));
         if (command is ChangeMessages change) OnMessagesChanged(change, reply, state);
-        if (command is StoreDecisions or EraseId or ChangeReminders) FollowMessages(state, handled);
-        var total = _balances.Values.Sum() + _pending.Count + _writtenOff;
-        require(MoneyAddsUp, total == _deposited, $"{total} of {_deposited} are left");
+        if (reply is MessagePending) Seen.Add("refused erase");
+        else if (command is EraseWithRecipients erase) OnErase(IdOf(erase.Id));
+        if (command is not ClaimReminders || reply is RemindersClaimed { Positions.Count: > 0 })
+            CompareMessages(state);
+
+        if (count % 64 == 0 || erases < Books.Ledgers.Sum(one => one.Value.Erases)) CheckState(state);
     }
 
-    /// <summary>Call it often, because a stranded message causes no command.</summary>
-    public void CheckLateness()
+    /// <summary>Reads the whole state.</summary>
+    public void CheckState(IStateReader state)
     {
-        if (!JudgesLateness) return;
+        if (JournalInvariants.BrokenIn(state) is [var broken, ..]) require(KeepsInvariants, false, broken);
 
-        var claims = TimeSpan.FromSeconds((double)_pending.Count / settings.MaxRate);
-        foreach (var ofRecipient in OldestOfEachSender().GroupBy(one => one.To))
+        using var pairs = state.Scan([], [0xF0]);
+        while (pairs.MoveNext())
         {
-            // A recipient runs one handler at a time, and its senders take turns.
-            var checks = ofRecipient.Count(one => one.IsChecked);
-            foreach (var message in ofRecipient)
+            if (pairs.Value.IndexOf(PersonBytes) < 0) continue;
+
+            foreach (Match name in Regex.Matches(Encoding.Latin1.GetString(pairs.Value), $@"{Person}\d+\."))
             {
-                message.Allowed = TimeSpan.FromTicks(
-                    Math.Max(message.Allowed.Ticks, (claims + (2 * checks * CheckTime)).Ticks));
-                var late = now() - message.ReadyAt - message.Allowed;
-                if (late > MostLate) MostLate = late;
-                require(IsOnTime, late <= Latency, $"{message.Key} to {message.To} is {late} late");
+                var isAlive = Books.Ledgers.Any(one => one.Value.Names.Contains(name.Value));
+                require(StaysErased, isAlive, $"a key that begins with {(char)pairs.Key[0]} has {name}");
             }
         }
     }
@@ -130,141 +157,179 @@ internal sealed class BankJudge(
     private static string IdOf(ReadOnlyMemory<byte> name) =>
         Encoding.UTF8.GetString(name.Span)["account-".Length..];
 
-    private IEnumerable<Pending> OldestOfEachSender() =>
-        _pending.Values.DistinctBy(message => (message.To, message.From));
+    private static string IdOf(StoredReminder message) => message.Recipient["account/".Length..];
+
+    private static EventHeaders HeadersOf(StoredReminder message) =>
+        RawReminder.Of(message).Headers ?? EventHeaders.Empty;
 
     private void OnMessagesChanged(ChangeMessages change, JournalReply reply, IStateReader state)
     {
         foreach (var (action, message) in MessageEdit.ReadAll(change.Edits.Span))
         {
             if (reply is RemindersChanged { Found: > 0 }) Seen.Add($"{action}");
-            if (ReminderTable.Find(state, message.Name())?.Reminder.Status is { Step: LaneStep.Waiting })
-                Seen.Add("paced");
-            if (action == MessageAction.Drop && _pending.Remove((message.Recipient, message.Key)))
-                _writtenOff++;
-        }
+            if (Books.Find(IdOf(message), message.Key) is not { } credit) continue;
 
-        // The check reads the whole state.
-        if (Applied % 32 == 0 && JournalInvariants.BrokenIn(state) is [var broken, ..])
-            require(KeepsInvariants, false, broken);
+            var stored = ReminderTable.Find(state, message.Name())?.Reminder;
+            if (stored?.Status is { Step: LaneStep.Waiting }) Seen.Add("paced");
+            if (action == MessageAction.Retry && credit.IsParked) credit.IsReleased = true;
+            if (action == MessageAction.Drop && stored is null && _droppable.Contains(credit.Key))
+                WriteOff(credit);
+        }
     }
 
-    // Returns the messages that the write has handled.
-    private List<(string Recipient, string Key)> Book(StoreDecisions write)
+    private void OnErase(string id)
     {
-        var (id, handled) = (IdOf(write.Id), new List<(string Recipient, string Key)>());
-        foreach (var decision in StoredDecision.ReadAll(write.Decisions))
+        // A repeated erase drops nothing, even by force, and no message stops it.
+        var ledger = Books[id];
+        var incoming = ledger.IsErased ? [] : Books.Pending.FindAll(one => one.To == id);
+        foreach (var credit in incoming)
         {
-            var amount = decision.Events.IsEmpty
-                ? 0
-                : ((Booked)new EventDecoder(payloads).Read([0, .. decision.Events.Span])!.Payload).Amount;
-            _balances[id] = _balances.GetValueOrDefault(id) + amount;
-            if (amount != 0 || decision.Cause is HandledMessage) CheckHeaders(write, decision, amount);
-            if (decision.Cause is HandledMessage(var message)) handled.Add((message.Recipient, message.Key));
-            else _deposited += Math.Max(amount, 0);
+            require(EraseWaits, ForcesErases, $"{id} is erased before {credit}");
+            Seen.Add("forced erase");
+            WriteOff(credit);
         }
 
-        return handled;
+        if (ledger.HasDecisions || !incoming.IsEmpty) Erase(id, "erase");
     }
 
-    private void CheckHeaders(StoreDecisions write, StoredDecision decision, int amount)
+    private void Erase(string id, string kind)
     {
-        var stored = ReminderEdit.ReadAll(decision.Edits.Span).ConvertAll(edit => HeadersOf(edit.Reminder));
-        if (amount != 0) stored.Add(EventDecoder.HeadersOf([0, .. decision.Events.Span]));
-        var isRight = decision.Cause is HandledMessage(var message)
-            ? stored.TrueForAll(one => MessageKeys.IsMessage(message.Key)
-                ? one.Equals(_pending[(message.Recipient, message.Key)].Headers)
-                : one[Origin] == $"{nameof(StartInterest)} {IdOf(write.Id)}")
-            : stored.TrueForAll(one => one.Equals(stored[0]) && (amount > 0 && one.Count == 0
-                || one[Origin] == $"{(amount > 0 ? nameof(Deposit) : nameof(Transfer))} {IdOf(write.Id)}"));
-        var hasLevel = write is StoreDecisionsWithHeaders || stored.TrueForAll(one => one.Count == 0);
-        require(NamesOrigin, isRight && hasLevel, $"{IdOf(write.Id)}: {stored[0][Origin]}, {hasLevel}");
+        Seen.Add(kind);
+        if (Books.Pending.Exists(one => one.From == id)) Seen.Add("erased sender");
+        Books = Books.With(id, Books[id].Erased()) with { Money = Books.Money - Books[id].Funds.Balance };
     }
 
-    private static EventHeaders HeadersOf(StoredReminder message) =>
-        RawReminder.Of(message).Headers ?? EventHeaders.Empty;
+    private void WriteOff(PendingCredit credit) =>
+        Books = Books.Without(credit) with { Money = Books.Money - 1 };
 
-    private void FollowMessages(IStateReader state, List<(string Recipient, string Key)> handled)
+    private void Book(StoreDecisions write, StoredDecision decision)
     {
-        foreach (var (recipient, key) in handled.Where(one => MessageKeys.IsMessage(one.Key)))
+        var id = IdOf(write.Id);
+        var booked = decision.Events.IsEmpty
+            ? null
+            : (Booked)new EventDecoder(payloads).Read([0, .. decision.Events.Span])!.Payload;
+        var sent = ReminderEdit.ReadAll(decision.Edits.Span).ConvertAll(edit => edit.Reminder);
+        var headers = sent.ConvertAll(HeadersOf);
+        if (booked is not null) headers.Add(EventDecoder.HeadersOf([0, .. decision.Events.Span]));
+        var credit = decision.Cause is HandledMessage(var message) ? Take(id, message, booked) : null;
+        CheckHeaders(write, decision, credit, headers, booked);
+
+        var cause = $"{credit?.Cause} {id} {Books[id].Erases}";
+        if (decision.Cause is DecidedCommand { Key: var key } && headers is not [])
         {
-            var oldest = _pending.Keys.Except(handled.TakeWhile(one => one.Key != key)).First(one =>
-                one.Recipient == recipient && MessageKeys.PrefixOf(one.Key) == MessageKeys.PrefixOf(key));
-            require(KeepsOrder, oldest.Key == key, $"{key} has overtaken {oldest.Key}");
+            OnCommandDone(id, key.Text, booked);
+            if (key.Expiry is not null) cause += $" {Applied}";
         }
 
-        var (before, oldestBefore) = (_pending, OldestOfEachSender().ToHashSet());
-        _pending = [];
+        var hasReminder = Books[id].HasReminder || sent.Exists(one => !MessageKeys.IsMessage(one.Key));
+        Books = Books.With(id, Books[id] with { HasDecisions = true, HasReminder = hasReminder });
+        if (booked is not null) Store(id, EventFields.Of(decision.Events.Span).SequenceNr, booked);
+        foreach (var one in sent.Where(one => MessageKeys.IsMessage(one.Key))) Send(one, cause);
+        if (credit?.Credit is ClosingCredit || (credit is null && headers is [var first, ..]
+            && first[Origin] == $"{nameof(Close)} {id}"))
+            Erase(id, "own erase");
+
+        var total = Books.Ledgers.Sum(one => one.Value.Funds.Balance) + Books.Pending.Count;
+        require(MoneyAddsUp, total == Books.Money, $"{total} of {Books.Money} are left");
+    }
+
+    // Returns null for a reminder.
+    private PendingCredit? Take(string id, StoredReminder message, Booked? booked)
+    {
+        var credit = MessageKeys.IsMessage(message.Key) ? Books.Find(id, message.Key) : null;
+        if (Books[id].IsErased)
+        {
+            var mayArrive = credit is null ? Books[id].HasReminder
+                : HandlesErased ? booked is null
+                : credit.IsReleased;
+            require(StaysErased, mayArrive, $"{message.Key} has reached the erased {id}");
+            if (credit is not null) Seen.Add(HandlesErased ? "credit to erased" : "retry to erased");
+        }
+
+        if (credit is null) return null;
+
+        var oldest = Books.Pending.Find(one => (one.To, one.From) == (id, credit.From));
+        require(KeepsOrder, oldest == credit, $"{credit} has overtaken {oldest}");
+        Seen.Add(credit.From == Account.Picky ? "refund" : "credit");
+        Books = Books.Without(credit);
+        return credit;
+    }
+
+    private void OnCommandDone(string id, string key, Booked? booked)
+    {
+        var ledger = Books[id];
+        require(TakesEffectOnce, !ledger.Keys.Contains(key), $"{key} has changed {id} twice");
+        _everDone.Add(key);
+        var names = booked?.Owner is { } name ? ledger.Names.Add(name) : ledger.Names;
+        Books = Books.With(id, ledger with { Keys = ledger.Keys.Add(key), Names = names }) with
+        {
+            Money = Books.Money + Math.Max(booked?.Amount ?? 0, 0),
+        };
+    }
+
+    private void Store(string id, long number, Booked booked)
+    {
+        var ledger = Books[id];
+        var funds = ledger.Funds.After(booked);
+        require(HasOneState, _states.TryAdd((id, number), funds), $"{id} has a second version {number}");
+        var isNext = ledger.Era == Era ? number == ledger.LastNumber + 1 : number > ledger.LastNumber;
+        require(HasOneState, isNext, $"{id} has version {number} after {ledger.LastNumber}");
+        Books = Books.With(
+            id, ledger with { Funds = funds, Version = number, LastNumber = number, Era = Era });
+    }
+
+    private void Send(StoredReminder message, string cause)
+    {
+        var manifest = default(RepeatedText);
+        var credit = (Credit)payloads.Read(new(MessageHeaders.Split(message.Message, out _)), ref manifest);
+        var pending = new PendingCredit(IdOf(message), message.Key, credit)
+        {
+            Headers = HeadersOf(message),
+            Cause = cause,
+        };
+        Books = Books with { Pending = Books.Pending.Add(pending) };
+        if (credit is not CheckedCredit { Charge: { } charge }) return;
+
+        _causes.TryAdd(charge, []);
+        if (!_causes[charge].Add(cause)) Seen.Add("repeated charge");
+    }
+
+    private void CheckHeaders(
+        StoreDecisions write, StoredDecision decision, PendingCredit? credit, List<EventHeaders> stored,
+        Booked? booked)
+    {
+        if (stored is not [var first, ..]) return;
+
+        string[] commands = booked?.Owner is not null ? [nameof(Rename)]
+            : booked is null ? [nameof(StartInterest)]
+            : booked.Amount > 0 ? [nameof(Deposit)]
+            : [nameof(Order), nameof(Close)];
+        var id = IdOf(write.Id);
+        var isRight = credit is not null
+            ? first.Equals(credit.Headers)
+            : commands.Any(command => first[Origin] == $"{command} {id}")
+                || (first.Count == 0 && booked?.Amount > 0 && decision.Cause is DecidedCommand);
+        var hasLevel = first.Count == 0 || RequestFrame.FeatureLevelOf(write.Encode()) >= 6;
+        require(
+            NamesOrigin, isRight && hasLevel && stored.TrueForAll(first.Equals),
+            $"{id}: {first[Origin]}, {hasLevel}");
+    }
+
+    private void CompareMessages(IStateReader state)
+    {
+        var missing = Books.Pending.ToList();
         for (var query = new ListReminders(default, long.MaxValue);
             ReminderReads.List(query, state) is [_, ..] page;
             query = query with { After = page[^1].Name() })
             foreach (var one in page.Where(one => MessageKeys.IsMessage(one.Key)))
-                _pending[(one.Recipient, one.Key)] =
-                    before.Remove((one.Recipient, one.Key), out var known) ? known : PendingOf(one);
+            {
+                var credit = Books.Find(IdOf(one), one.Key);
+                if (credit is null) require(MoneyAddsUp, false, $"{one.Key} has no sender");
+                credit?.IsParked = one.Status?.IsParked == true;
+                missing.Remove(credit!);
+            }
 
-        foreach (var oldest in OldestOfEachSender().Except(oldestBefore)) oldest.ReadyAt = now();
-        foreach (var (name, gone) in before)
-        {
-            if (handled.Contains(name)) Seen.Add(gone.From == Account.Picky ? "refund" : "credit");
-            else WriteOff(gone);
-        }
-    }
-
-    private Pending PendingOf(StoredReminder message)
-    {
-        var manifest = default(RepeatedText);
-        var credit = (Credit)payloads.Read(new(MessageHeaders.Split(message.Message, out _)), ref manifest);
-        var recipient = message.Recipient["account/".Length..];
-        return new Pending(credit.From, recipient, message.Key, credit is CheckedCredit, sentAt: now())
-        {
-            Headers = HeadersOf(message),
-        };
-    }
-
-    // An erase may drop a message that is newer than itself, and one that it has waited for in vain.
-    private void WriteOff(Pending message)
-    {
-        var erases = new[] { message.From, message.To }.Select(_erases.GetValueOrDefault).OfType<Erase>();
-        var excused = erases.Where(erase => message.SentAt >= erase.Start || HasWaited(erase)).ToList();
-        require(MoneyAddsUp, excused is not [], $"{message.Key} to {message.To} is lost");
-        if (erases.Count() == 1 && excused is [var only] && message.SentAt < only.Start)
-        {
-            only.Dropped.Add(message.Key);
-            Seen.Add("dropped message");
-        }
-
-        _writtenOff++;
-
-        bool HasWaited(Erase erase) => now() - erase.Start >= Bank.CallTimeout;
-    }
-
-    private sealed class Pending(string from, string to, string key, bool isChecked, TimeSpan sentAt)
-    {
-        public string From => from;
-
-        public string To => to;
-
-        public string Key => key;
-
-        public bool IsChecked => isChecked;
-
-        public TimeSpan SentAt => sentAt;
-
-        public required EventHeaders Headers { get; init; }
-
-        /// <summary>
-        /// When it became its sender's oldest, or when its last back-off ends at the latest.
-        /// </summary>
-        public TimeSpan ReadyAt { get; set; }
-
-        /// <summary>The most time that the claims and handlers before it have needed since.</summary>
-        public TimeSpan Allowed { get; set; }
-    }
-
-    private sealed record Erase(TimeSpan Start)
-    {
-        public bool IsUnknown { get; set; }
-
-        public List<string> Dropped { get; } = [];
+        if (missing is [var lost, ..]) require(MoneyAddsUp, false, $"{lost} is lost");
+        Delays?.OnPending(Books.Pending);
     }
 }

@@ -7,9 +7,10 @@ using RaftAkka.TestKit;
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
 /// <summary>
-/// Retries, parks, drops, pauses and resumes at random. After the faults, it lets all messages run.
+/// Backs up, restores, and retries parked messages. In an operated seed, it also parks, drops, pauses and
+/// resumes at random. After the faults, it lets all messages run.
 /// </summary>
-internal sealed class BankOperator(HashSet<string> seen, Func<bool> isBankOpen)
+internal sealed class BankOperator(BankJudge judge, BankWeather weather, Func<bool> isBankOpen)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(150);
 
@@ -23,11 +24,13 @@ internal sealed class BankOperator(HashSet<string> seen, Func<bool> isBankOpen)
             try
             {
                 if (user.Stopping.IsCancellationRequested) await ReleaseAllAsync(messages);
-                else await ActAsync(user, messages);
+                else if (user.Random.Next(5) == 0) await BackUpOrRestoreAsync(user);
+                else if (weather.IsOperated) await ActAsync(user, messages);
+                else if (user.Random.Next(3) == 0) await RetryParkedAsync(messages);
             }
             catch (Exception e) when (e is RaftClientException or KeyNotFoundException)
             {
-                seen.Add("failed action");
+                judge.Seen.Add("failed action");
             }
         }
         while (isBankOpen());
@@ -37,8 +40,14 @@ internal sealed class BankOperator(HashSet<string> seen, Func<bool> isBankOpen)
     {
         await messages.ResumeAsync();
         await messages.ResumeAsync("account");
-        await messages.RetryAllAsync(new() { State = MessageState.Parked });
+        await RetryParkedAsync(messages);
     }
+
+    private static Task RetryParkedAsync(MessageClient messages) =>
+        messages.RetryAllAsync(new() { State = MessageState.Parked });
+
+    private static async Task BackUpOrRestoreAsync(SimulatedUser user) =>
+        await user.Client.ExecuteAsync(new[] { user.Pick(BankJournal.Backup, BankJournal.Restore) });
 
     private async Task ActAsync(SimulatedUser user, MessageClient messages)
     {
@@ -46,7 +55,7 @@ internal sealed class BankOperator(HashSet<string> seen, Func<bool> isBankOpen)
         if (luck < 2)
         {
             await messages.PauseAsync(className);
-            seen.Add("paused");
+            judge.Seen.Add("paused");
         }
         else if (luck < 8)
         {
@@ -62,7 +71,13 @@ internal sealed class BankOperator(HashSet<string> seen, Func<bool> isBankOpen)
             var one = all[user.Random.Next(all.Count)];
             if (luck < 15) await messages.ParkAsync(one.Recipient, one.Key);
             else if (luck < 19) await messages.RetryAsync(one.Recipient, one.Key);
-            else await messages.DropAsync(one.Recipient, one.Key);
+            else await DropAsync(messages, one);
         }
+    }
+
+    private async Task DropAsync(MessageClient messages, MessageInfo message)
+    {
+        judge.PermitDrop(message.Key);
+        await messages.DropAsync(message.Recipient, message.Key);
     }
 }

@@ -63,7 +63,7 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     void IBankNetwork.ToHome(string id, Action<AggregateShard> arrive) => Later(() => arrive(Home.Shard));
 
-    Task IBankServices.CheckAsync(HandlerContext context)
+    Task IBankServices.CheckAsync(CheckedCredit credit, HandlerContext context)
     {
         Checks.Add((context, Now));
         return Check(context);
