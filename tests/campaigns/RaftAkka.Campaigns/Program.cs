@@ -73,6 +73,9 @@ switch (args)
     case ["messages", "refunds", _, .. var words]
         when Number(2, 0) is > 0 and var count && words is [] or ["kill"]:
         return await MessageRun.RunAsync(cluster => new RefundsPart(cluster).RunAsync(count, words is [_]));
+    case ["messages", "erases", ..] when args.Length <= 3 && Number(2, 10_000) is > 0 and var count:
+        return await MessageRun.RunAsync(
+            cluster => new ErasesPart(cluster).RunAsync(count), hocon: ErasesPart.Hocon);
     case ["messages", "large"]:
         return await MessageRun.RunAsync(
             cluster => new LargeStatesPart(cluster).RunAsync(), LargeStatesPart.HeapLimit);

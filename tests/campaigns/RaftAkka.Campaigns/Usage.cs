@@ -54,6 +54,7 @@ internal static class CampaignVerbs
           messages outage [COUNT]   charges whose provider is down for 8 s (default: 1,200)
           messages refunds COUNT [kill]
                                     paced refunds to a provider that allows 100 a second, beside purchases
+          messages erases [COUNT]   transfers that race erases through a kill (default: 10,000), and a purge
           messages large            messages and queries to 500 aggregates of 1 MB, with heaps of 384 MiB
           messages upgrade          a rolling deploy and its rollback, while messages are pending
           year BUILD DIR SEED [STEP...]

@@ -1,4 +1,5 @@
 using RaftAkka.Campaigns.Deploys;
+using RaftAkka.Campaigns.Servers;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Harness;
 
@@ -22,15 +23,19 @@ internal sealed class MessageCluster : IDisposable
 
     /// <param name="folder">The folder for the data and the logs.</param>
     /// <param name="variables">Further variables of each copy.</param>
-    public MessageCluster(string folder, string[] variables)
+    /// <param name="hocon">Settings that differ from the defaults.</param>
+    public MessageCluster(string folder, string[] variables, string? hocon)
     {
         var hosts = DeploySetup.OnLoopback().Take(DeploySetup.Servers)
             .Select(host => host with { Prefix = ["env", .. Variables, .. variables] });
-        _setup = new DeploySetup(folder, [.. hosts]) { Downgrades = true };
+        _setup = new DeploySetup(folder, [.. hosts]) { Downgrades = true, Hocon = hocon };
         _copies = new(_setup);
     }
 
     public static int[] All { get; } = [.. Enumerable.Range(0, DeploySetup.Servers)];
+
+    /// <summary>The part of the service that the copies add at their start.</summary>
+    public string Part { get; set; } = "couriers";
 
     /// <summary>The copies that have ended by themselves.</summary>
     public IEnumerable<string> Losses => _copies.Running.Where(process => !process.Child.IsRunning)
@@ -45,7 +50,7 @@ internal sealed class MessageCluster : IDisposable
     /// <summary>Starts copies, and waits until all three are ready and up.</summary>
     public async Task StartAsync(int release, params int[] copies)
     {
-        foreach (var copy in copies) _copies.Start(copy, release, "couriers");
+        foreach (var copy in copies) _copies.Start(copy, release, Part);
         await using var balancer =
             new ReadinessBalancer([.. _setup.Hosts.Select(host => host.Http)], _setup.PollInterval);
         await Within.Eventually(
@@ -53,6 +58,16 @@ internal sealed class MessageCluster : IDisposable
         await Within.Eventually(
             "all members are up", () => Task.WhenAll(All.Select(copy => GetAsync<string[]>("members", copy))),
             views => views.All(members => members.Length == All.Length), StartTimeout);
+    }
+
+    public string DataOf(int copy) => Path.Combine(_setup.Folder, $"data-{copy}");
+
+    /// <summary>Runs a verb of <c>raftakka-journal</c>, and returns its output.</summary>
+    public async Task<string> RunVerbAsync(params string[] words)
+    {
+        string[] target = ["--seed", _setup.Hosts[0].Cluster, "--cluster", "wallets"];
+        var launch = new Launch([await JournalCluster.ToolAsync(), .. words, .. target]);
+        return await Task.Run(() => ChildProcess.RunChecked(launch));
     }
 
     public Task StopAsync(int copy) => _copies.StopAsync(copy);

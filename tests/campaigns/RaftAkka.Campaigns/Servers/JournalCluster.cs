@@ -51,6 +51,9 @@ internal sealed class JournalCluster : IDisposable
 
     private Task<string> Program => IsStore ? PublishedTool.PathAsync() : Executable.Value;
 
+    /// <summary>The path of <c>raftakka-journal</c>. The first call publishes it.</summary>
+    public static Task<string> ToolAsync() => Executable.Value;
+
     public string DataOf(int server) => Path.Combine(_directory, $"n{server}");
 
     /// <summary>The address of server n1, n2, n3 or n4.</summary>

@@ -25,7 +25,7 @@ IBackend backend =
     : new MemoryBackend(servers ?? address, address);
 var adds = builder.Configuration["Adds"]?.Split(',') ?? [];
 var additions = new Additions(
-    [.. adds.Except(["counters", "aggregates", "couriers", "awaiting", "awaiting-tickets"])]);
+    [.. adds.Except(["counters", "aggregates", "couriers", "awaiting", "awaiting-tickets", "savers"])]);
 var hasCounters = adds.Contains("counters");
 var hasAggregates = adds.Contains("aggregates");
 if (hasAggregates) builder.Services.AddAggregates();
@@ -59,6 +59,7 @@ builder.Services.AddAkka("wallets", akka =>
         .WithShardedDaemonProcess<Job>("workers", 3, (_, _, _) => number => Job.Create($"worker-{number}"));
 });
 additions.AddTo(builder.Services, builder.Configuration["Data"]);
+if (adds.Contains("savers")) builder.Services.AddSavers(builder.Configuration["Data"] ?? "data");
 
 var app = builder.Build();
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == backend.ReadinessCheck });
@@ -84,6 +85,7 @@ if (hasCounters) app.MapCounters(backend);
 if (hasCounters) app.MapWatches();
 if (hasAggregates) app.MapAggregates(backend);
 if (adds.Contains("couriers")) app.MapCouriers();
+if (adds.Contains("savers")) app.MapSavers();
 if (adds.Contains("awaiting")) app.MapCounter<AwaitingCounter>("awaiting", AwaitingCounter.Name, backend);
 if (adds.Contains("awaiting-tickets")) app.MapTickets<AwaitingTickets>();
 

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Akka.Actor;
+using Microsoft.EntityFrameworkCore;
 using RaftAkka.Cluster;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Views;
 
 namespace Wallets;
 
@@ -21,6 +23,12 @@ internal static class AggregateApi
         .AddSingleton<Provider>()
         .AddAggregate<Courier>("courier")
         .AddAggregate<Archive>("archive"));
+
+    /// <summary>Call it after <c>AddAkka</c>.</summary>
+    public static void AddSavers(this IServiceCollection services, string data) => services
+        .AddAggregate<Saver>(Saver.Name)
+        .AddView<SaverList, SaverRows>(
+            "savers", Path.Combine(data, "views"), view => view.EventTypes = [typeof(Enrolled)]);
 
     public static void MapAggregates(this WebApplication app, IBackend backend)
     {
@@ -81,6 +89,23 @@ internal static class AggregateApi
         app.MapGet("/delays/{kind}", (string kind, Provider provider) => provider.SecondsOf(kind));
         app.MapPost("/provider/answer", (Provider provider) => provider.Answer());
         app.MapGet("/version", () => Results.Json(typeof(Aggregate).Assembly.GetName().Version?.ToString(3)));
+    }
+
+    public static void MapSavers(this WebApplication app)
+    {
+        var saver = app.MapGroup("/savers/{id}");
+        saver.MapPost("", (string id, Enroll enroll, IAggregateClient<Saver> all, HttpContext http) =>
+            AnswerAsync(all.ExecuteAsync(id, enroll, KeyOf(http)), http));
+        saver.MapPost("/remit", (string id, Remit remit, IAggregateClient<Saver> all, HttpContext http) =>
+            AnswerAsync(all.ExecuteAsync(id, remit, KeyOf(http)), http));
+        saver.MapPost("/erase", async (string id, IAggregateClient<Saver> all) =>
+        {
+            await all.EraseAsync(id);
+            return 0;
+        });
+        saver.MapGet("", (string id, SaverList list) =>
+            Queryable.Where(list.Savers, row => row.Id == $"{Saver.Name}-{id}").CountAsync());
+        app.MapGet("/receipts", Saver.ReadReceiptsAsync);
     }
 
     public static void AddUserHeader(this IServiceCollection services) =>
