@@ -44,7 +44,7 @@ internal sealed record Pace(string Name, long Concurrent, long Interval)
 internal sealed class Lane(Pace pace)
 {
     // Invitations that are due in quick succession share a claim, and their messages share reads and writes.
-    private const long InvitationStep = 40 * TimeSpan.TicksPerMillisecond;
+    private const long InvitationStep = 30 * TimeSpan.TicksPerMillisecond;
 
     // Both are times of the leader.
     private long _nextInvitation;

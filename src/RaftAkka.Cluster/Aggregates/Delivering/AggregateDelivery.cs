@@ -21,13 +21,14 @@ internal sealed class AggregateDelivery(
     EngineServices services, IShardRoute route, ReminderStore store, ReminderSettings settings)
     : ClaimLoop($"{services.Type.Options.Region}/", store, settings, services.Instance.Log)
 {
-    // Paced messages are in no hurry, and each command for many of them holds up the application's writes.
-    private const int PacedClaimMax = 25;
+    // Each command for many paced messages holds up the application's writes. But other messages wait behind
+    // a backlog, so the claims grow while it lasts.
+    private const int PacedClaimMin = 25, PacedClaimGrowth = 2;
 
-    private bool _hasUnpacedBacklog;
+    private int _pacedClaimMax = PacedClaimMin;
 
     protected override int NextClaimMax =>
-        services.Type.Options.Paces.Count == 0 || _hasUnpacedBacklog ? base.NextClaimMax : PacedClaimMax;
+        services.Type.Options.Paces.Count == 0 ? base.NextClaimMax : _pacedClaimMax;
 
     /// <summary>Lets a pending message run now, whatever its back-off.</summary>
     public void Notify(StoredReminder message) => route.Notify(NoticeOf(message));
@@ -60,7 +61,10 @@ internal sealed class AggregateDelivery(
             else NotifySender(ordered);
         }
 
-        _hasUnpacedBacklog = claimed.Count >= PacedClaimMax && paced.Count < claimed.Count / 2;
+        // Invitations take at most half of a claim.
+        _pacedClaimMax = claimed.Count >= _pacedClaimMax / 2
+            ? Math.Min(_pacedClaimMax + PacedClaimGrowth, base.NextClaimMax)
+            : PacedClaimMin;
 
         // A fan-out waits in its lane before any recipient is loaded. A single message may not have to wait.
         var edits = paced.ConvertAll(
