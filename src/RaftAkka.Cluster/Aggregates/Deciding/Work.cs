@@ -54,6 +54,9 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
 internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, EngineServices services)
     : Work(first.Kind, first.Trace, services.Scheduler.Now)
 {
+    // An erase can overtake a run, whose command then runs again.
+    private long? _erasesAtFirstRun;
+
     public override string Name => body.Name;
 
     public override bool IsAsync { get; } =
@@ -89,7 +92,7 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
     public override string KeyFor(string persistenceId, long erases) => HashOf(persistenceId, fields =>
     {
         fields.Text(Key.Text).Number(Key.Expiry is null ? 0 : 1);
-        if (erases > 0) fields.Number(erases);
+        if ((_erasesAtFirstRun ??= erases) is > 0 and var count) fields.Number(count);
     });
 }
 

@@ -162,6 +162,23 @@ public sealed class MessageKeyTests : CartTest
     }
 
     [Fact]
+    public void A_command_keeps_its_key_if_an_erase_overtakes_its_handler()
+    {
+        Adopt();
+        AddEach("jam");
+        Start<PayingCart>();
+        _ = NewCaller().CallAsync<int>(InputKind.Command, "ann", new Pay("tea"), "k", default);
+        Pass(seconds: 0);
+
+        EraseAnn();
+        Do(() => Provider.Calls[0].End.SetResult());
+        Pass(seconds: 1);
+
+        Assert.Equal(2, Provider.Calls.Count);
+        Assert.Single(Provider.Calls.DistinctBy(call => call.Context.IdempotencyKey));
+    }
+
+    [Fact]
     public void The_keys_are_a_format()
     {
         Adopt();
