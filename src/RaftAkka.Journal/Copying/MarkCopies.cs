@@ -32,13 +32,14 @@ internal static class MarkCopies
                 throw new InvalidDataException("the mark of an erase has an invalid hash or number");
     }
 
-    public static JournalReply Import(ImportMarks import, IStateWriter state, long lastOffset)
+    public static JournalReply Import(ImportMarks import, IStateWriter state, IdTable ids, long lastOffset)
     {
         // A mark beyond the end would outdate every writer of its id.
         var pairs = import.Pairs.ReadPairs();
         if (pairs.Exists(pair => EraseMark.Decode(pair.Value).Offset > lastOffset)) return new NotImporting();
 
         foreach (var (hash, value) in pairs) state.Put(EraseMarks.KeyOfHash(hash), value);
+        ids.ForgetErases();
         return Done.Instance;
     }
 }

@@ -39,6 +39,31 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         return status with { Keys = [.. keys] };
     }
 
+    /// <summary>All hashes, also of the aggregates' keys that an unfinished erase has yet to hash.</summary>
+    public static IEnumerable<KeyHash> ReadAll(IStateReader view)
+    {
+        var clocks = ExpiryClocks.Read(view);
+        foreach (var unhashed in UnhashedKeys.ReadAll(view).Prepend(null))
+        {
+            var owner = unhashed?.Owner ?? Owner;
+            using var rows = view.Scan(DecisionKeys.Key(owner), DecisionKeys.Key(owner + 1));
+            while (rows.MoveNext())
+            {
+                var (key, record) = (rows.Key.ToArray(), KeyRecord.Decode(rows.Value));
+                var isRefused = OutcomeOf(view, key, record, clocks.NowFor(key)) is [RefusalMark, ..];
+                yield return unhashed is null
+                    ? new(key[DecisionKeys.HeadBytes..], record.Expiry, isRefused)
+                    : new(NameOf(unhashed.IdHash, key), unhashed.ExpiryOf(record), isRefused);
+            }
+        }
+    }
+
+    public void Add(KeyHash hash)
+    {
+        if (outcomes.TryFree(Owner, hash.Name))
+            outcomes.Add(Owner, hash.Name, RecordOf(hash.Expiry), hash.IsRefused ? [RefusalMark] : []);
+    }
+
     /// <summary>Whether a key was used before an erase of its id.</summary>
     /// <param name="name">The id.</param>
     /// <param name="id">Its record; null if it has none now.</param>
@@ -132,9 +157,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
 
                 var record = rows.Value.IsEmpty ? KeyRecord.OfEntity : KeyRecord.Decode(rows.Value);
                 var outcome = OutcomeOf(state, rows.Key, record, outcomes.Clocks.NowFor(rows.Key));
-                var (name, hash) = (NameOf(keys.IdHash, rows.Key), RecordOf(keys.ExpiryOf(record)));
-                if (outcomes.TryFree(Owner, name))
-                    outcomes.Add(Owner, name, hash, outcome is [RefusalMark, ..] ? [RefusalMark] : []);
+                Add(new(NameOf(keys.IdHash, rows.Key), keys.ExpiryOf(record), outcome is [RefusalMark, ..]));
                 count += 3 + (outcome.Length / BytesPerKey);
             }
         }

@@ -28,7 +28,7 @@ internal sealed class Erasures(
 
     private readonly ProjectionTraces _traces = new(state, counters, projections);
     private readonly SkipTable _skips = new(state);
-    private readonly RecipientErasures _recipients = new(state, reminders);
+    private readonly RecipientErasures _recipients = new(state, reminders, purges);
 
     // The numbers of the unfinished erases. The engine skips the keys of finished ones slowly.
     private readonly SortedSet<long> _unfinished = ReadUnfinished(state);
@@ -46,7 +46,9 @@ internal sealed class Erasures(
         _recipients.Remove(erase.Recipients, dropsMessages: erase.DropsMessages && !isRepeated);
 
         // An aggregate whose first message is dropped needs a mark, or a repeated erase would drop the next.
-        var needsMark = erase.IsAggregate && dropped > 0;
+        // The mark of an erase by the old rules lets messages pass, so a repetition completes it.
+        var needsMark = erase.IsAggregate
+            && (dropped > 0 || (isRepeated && EraseMarks.Find(state, erase.Id.Span).Erases == 0));
         var exists = TryRemoveKeepingMessages(erase.Id.Span, erase.IsAggregate, needsMark);
         var step = Finish(erase.Id.Span, exists);
         return dropped > 0 ? new EraseContinues(exists, dropped) : step;

@@ -6,7 +6,7 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>The part of an erase that concerns the messages and reminders to the id's recipients.</summary>
-internal sealed class RecipientErasures(IStateWriter state, ReminderTable table)
+internal sealed class RecipientErasures(IStateWriter state, ReminderTable table, PurgeTable purges)
 {
     private const int KeysPerRow = 3;
     private const int RowsMax = JournalLimits.DeleteKeysMax / KeysPerRow;
@@ -29,6 +29,7 @@ internal sealed class RecipientErasures(IStateWriter state, ReminderTable table)
             using (var rows = Scan(ReminderTable.KeyOf(name.Name())))
                 if (!rows.MoveNext()) continue;
 
+            purges.OnErased();
             var last = table.Open(name.Queue).LastSerial;
             var messages = dropsMessages ? last : table.Erased.Find(recipient)?.Messages ?? 0;
             budget -= Delete(recipient, new ErasedRange(last, messages, From: []), budget);

@@ -6,8 +6,8 @@ namespace RaftAkka.Persistence.Reminders;
 /// <summary>Makes every change of a <see cref="MessageStatus"/>, also those within a claim.</summary>
 /// <param name="state">The state.</param>
 /// <param name="table">Its reminders.</param>
-/// <param name="onParkedAfterErase">Such a message brings an erased id back into the files.</param>
-internal sealed class MessageCommands(IStateWriter state, ReminderTable table, Action onParkedAfterErase)
+/// <param name="onErasedRecipient">A message to an erased id brings that id back into the files.</param>
+internal sealed class MessageCommands(IStateWriter state, ReminderTable table, Action onErasedRecipient)
 {
     /// <summary>The error of a message that the journal has parked. It is part of the state.</summary>
     public const string CrashError =
@@ -108,9 +108,10 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
                 // A rival's report can come after the operator's retry, and then only ends its run.
                 var ended = status with { OpenRuns = 0, Run = 0, ParkedAtErase = edit.Count };
                 Put(row, Parked(ended) with { Error = ErasedError, ErrorTime = time.OfLeader }, Never);
-                onParkedAfterErase();
+                onErasedRecipient();
                 return true;
             case MessageAction.Drop:
+                if (edit.Count > 0) onErasedRecipient();
                 table.Delete(row);
                 if (FindOldestOf(row.Reminder) is { } next
                     && string.CompareOrdinal(next.Reminder.Key, row.Reminder.Key) > 0)

@@ -101,6 +101,12 @@ internal sealed class IdTable(
         return known;
     }
 
+    /// <summary>Call it when marks of erases are stored without an erase.</summary>
+    public void ForgetErases()
+    {
+        foreach (var known in _young.Dictionary.Values.Concat(_old.Dictionary.Values)) known.ErasedAt = null;
+    }
+
     private KnownId Remember(ReadOnlySpan<byte> id, KnownId known)
     {
         if (_youngBytes > generationBytes)

@@ -1,4 +1,5 @@
 using RaftAkka.Operations;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.State;
@@ -10,12 +11,23 @@ namespace RaftAkka.Persistence.Storage;
 /// <summary>Finds the erases in a backed-up log. <see cref="LaterErases"/> creates it by its name.</summary>
 internal sealed class BackedUpErases : IJournalErases
 {
-    /// <summary>Reads what <see cref="Describe"/> has written.</summary>
-    public static LaterErase Decode(ReadOnlyMemory<byte> data)
+    // The data of a command begins with one of these.
+    private const int EraseTag = 0, HashesTag = 1;
+
+    private const int HashesMax = 1000;
+
+    /// <summary>Applies the data of one command that <see cref="Describe"/> has written.</summary>
+    public static void Apply(ReadOnlyMemory<byte> data, RepeatedErases erases, ErasedKeys keys)
     {
         var fields = new Unpacker(data.Span);
+        if (fields.Number(HashesTag) == HashesTag)
+        {
+            while (fields.HasMore) keys.Add(KeyHash.Read(ref fields));
+            return;
+        }
+
         var (offset, isGone) = (fields.Number(), fields.Number(1) == 1);
-        return new((EraseWithRecipients)RequestDecoder.Decode(fields.RestOf(data)), offset, isGone);
+        erases.Add(new((EraseWithRecipients)RequestDecoder.Decode(fields.RestOf(data)), offset, isGone));
     }
 
     public RequestedErase? Find(ReadOnlyMemory<byte> command)
@@ -33,7 +45,23 @@ internal sealed class BackedUpErases : IJournalErases
 
     public IDiskStateMachine CreateMachine() => new JournalMachine();
 
-    public byte[] Describe(RequestedErase erase, IStateReader later)
+    // The restored state lacks the keys of the lost commands, whose retries would bring erased data back.
+    // A hash does not tell its id, but each belongs to an erase that is restored or repeated.
+    public List<byte[]> Describe(List<RequestedErase> erases, IStateReader later) =>
+    [
+        .. erases.Select(erase => Encode(erase, later)),
+        .. ErasedKeys.ReadAll(later).Chunk(HashesMax).Select(Encode),
+    ];
+
+    private static byte[] Encode(KeyHash[] hashes)
+    {
+        using var fields = new Packer();
+        fields.Number(HashesTag);
+        foreach (var hash in hashes) hash.WriteTo(fields);
+        return fields.ToArray();
+    }
+
+    private static byte[] Encode(RequestedErase erase, IStateReader later)
     {
         // The erase of release 0.8.0 names no recipients.
         var request = (EraseWithRecipients)RequestDecoder.Decode(erase.Request);
@@ -42,6 +70,7 @@ internal sealed class BackedUpErases : IJournalErases
 
         var id = request.Id.Span;
         using var fields = new Packer();
+        fields.Number(EraseTag);
         fields.Number(EraseMarks.OffsetOf(later, id)).Number(IdRecord.Find(later, id) is null ? 1 : 0);
         return fields.Raw(request.Encode()).ToArray();
     }

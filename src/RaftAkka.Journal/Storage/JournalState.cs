@@ -28,6 +28,8 @@ internal sealed class JournalState
     private readonly Losses _losses;
     private readonly Erasures _erasures;
     private readonly RepeatedErases _repeatedErases;
+    private readonly ErasedKeys _erasedKeys;
+    private readonly IdTable _ids;
     private readonly ImportCommands _import;
     private readonly ReminderTable _reminderTable;
     private readonly ReminderCommands _reminders;
@@ -48,7 +50,7 @@ internal sealed class JournalState
         Counters = Counters.Read(state);
         Purges = new PurgeTable(state, Counters);
         _importLock = new ImportLock(state);
-        var ids = new IdTable(state, Counters);
+        var ids = _ids = new IdTable(state, Counters);
         var commandIds = new CommandIdTable(state, Counters);
         Statuses = new CachedStatuses(state, Counters, ids, _importLock);
         var outcomes = new OutcomeTable(state, Counters);
@@ -59,7 +61,7 @@ internal sealed class JournalState
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _messages = new MessageCommands(state, _reminderTable, Purges.OnErased);
         _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events, _messages);
-        var erasedKeys = new ErasedKeys(state, outcomes);
+        var erasedKeys = _erasedKeys = new ErasedKeys(state, outcomes);
         _decisions = new DecisionCommands(
             Counters, ids, commandIds, outcomes, _events, _losses, _reminders, state,
             new MessageIdentities(state, Counters), erasedKeys);
@@ -122,7 +124,8 @@ internal sealed class JournalState
         _repeatedErases.OnLoss();
         _reminderTable.EndCommand();
         Purges.OnFilesReplaced();
-        Purges.EndCommand(now);
+        Purges.EndCommand(
+            DateTime.UnixEpoch.Ticks + (Math.Min(now, Gaps.OffsetMax) * TimeSpan.TicksPerMicrosecond));
     }
 
     /// <summary>
@@ -134,7 +137,7 @@ internal sealed class JournalState
         Counters.RaiseLevel(RequestFrame.LevelOfCatalog);
         _catalog.Adopt();
         if (command.Kind == LeaderCommandKind.RepeatErase)
-            _repeatedErases.Add(BackedUpErases.Decode(command.Data));
+            BackedUpErases.Apply(command.Data, _repeatedErases, _erasedKeys);
         else
             _pauses.PauseAfterRestore(
                 command.Kind == LeaderCommandKind.PauseCopy ? PauseCause.Copy : PauseCause.Restore);
@@ -202,7 +205,7 @@ internal sealed class JournalState
         ImportProjections import => _import.Import(import),
         ImportViews import => _viewPairs.Import(import),
         ImportKeys import => _keyCopies.Import(import),
-        ImportMarks import => MarkCopies.Import(import, _state, Counters.LastOffset),
+        ImportMarks import => MarkCopies.Import(import, _state, _ids, Counters.LastOffset),
         EndImport end => _import.End(end),
         AdoptCatalog => _catalog.Adopt(),
         ChangeCatalog change => _catalog.Change(change),

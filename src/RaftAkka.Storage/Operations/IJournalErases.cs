@@ -16,8 +16,8 @@ internal interface IJournalErases
 
     IDiskStateMachine CreateMachine();
 
-    /// <summary>The data of a <see cref="LeaderCommandKind.RepeatErase"/>.</summary>
-    /// <param name="erase">The request.</param>
-    /// <param name="later">A state after the request, which shows whether it took effect.</param>
-    byte[] Describe(RequestedErase erase, IStateReader later);
+    /// <summary>The data of each <see cref="LeaderCommandKind.RepeatErase"/>.</summary>
+    /// <param name="erases">The requests.</param>
+    /// <param name="later">A state after the requests, which shows whether they took effect.</param>
+    List<byte[]> Describe(List<RequestedErase> erases, IStateReader later);
 }

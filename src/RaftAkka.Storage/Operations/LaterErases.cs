@@ -69,11 +69,11 @@ internal sealed class LaterErases
 
                 var goal = new RestoreGoal.Position([run.PositionNear(last)]);
                 var later = new TargetRestore(_target, _catalogue, goal, cancellation: cancellation);
-                commands.AddRange(StateReplay.Run(later, _journal!.CreateMachine(), scratch, state =>
-                    open.ConvertAll(erase => new LeaderCommand(LeaderCommandKind.RepeatErase, Number: 1)
-                    {
-                        Data = _journal.Describe(erase, state),
-                    }), cancellation));
+                var described = StateReplay.Run(
+                    later, _journal!.CreateMachine(), scratch, state => _journal.Describe(open, state),
+                    cancellation);
+                commands.AddRange(described.Select(
+                    data => new LeaderCommand(LeaderCommandKind.RepeatErase, Number: 1) { Data = data }));
                 open.Clear();
             }
 

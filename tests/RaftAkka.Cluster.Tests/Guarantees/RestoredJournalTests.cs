@@ -126,6 +126,10 @@ public sealed class RestoredJournalTests : IDisposable
             Assert.Equal(["refused", "conflicted"], await WithEventsAsync(repeated, ids));
             var pending = await MessagesOf(repeated).ListAsync().Select(one => one.Recipient).ToListAsync();
             Assert.Equal(["account/erased", "account/refused"], pending);
+
+            var journal = new JournalClient(RaftPersistence.Get(repeated.System).GetClient());
+            var lost = await journal.QueryAsync(new ReadOutcomes(Name("closed"), [new("close")]), default);
+            Assert.Equal(UsedKey.DoneBeforeErase, Assert.Single(lost.Keys));
         }
 
         var restores = $"{Backups}backup.restore = \"{moment}\"\n";

@@ -201,6 +201,18 @@ public sealed class ConditionalEraseTests : IDisposable
         Assert.Empty(await AllAsync());
     }
 
+    [Fact]
+    public async Task A_repetition_counts_an_erase_of_release_0_8_once()
+    {
+        Decide("ann");
+        _journal.Apply(new EraseId(Ann));
+
+        await _journal.Client.EraseAsync(Ann, default);
+        await _journal.Client.EraseAsync(Ann, default);
+
+        Assert.Equal(1, MarkOf("w-ann").Erases);
+    }
+
     [Theory]
     [InlineData("w-ann", "v/ann w/ann"), InlineData("w-line-7", "lines/7")]
     [InlineData("w-", ""), InlineData("old-1", ""), InlineData("new-1", "taken/1")]

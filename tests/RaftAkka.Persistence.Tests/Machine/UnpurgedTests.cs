@@ -3,6 +3,7 @@ using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Purging;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Protocol;
 using static RaftAkka.JournalTesting.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
@@ -35,6 +36,46 @@ public sealed class UnpurgedTests : IDisposable
         _journal.Apply(new EndPurge(Revision: 3, began));
         _journal.Apply(new EndPurge(Revision: 2, began));
         Assert.Null(Waiting);
+    }
+
+    [Fact]
+    public void After_a_restore_erased_data_waits_from_the_time_of_the_restore()
+    {
+        var restored = new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        _journal.Apply(new AdoptCatalog());
+        _journal.Apply(new EndPurge(Revision: 1, Began: Erase("a")));
+        Assert.Null(Waiting);
+
+        _journal.Machine.Apply(new CommittedCommand { LossTime = restored.ToUnixTimeMilliseconds() * 1000 });
+
+        Assert.Equal(restored.UtcTicks, Waiting?.Since);
+    }
+
+    [Fact]
+    public void An_erase_that_only_removes_a_reminder_makes_a_purge_due()
+    {
+        var erase = new EraseWithRecipients(Name("user-ann"), ["users/ann"]);
+        _journal.Apply(new AdoptCatalog());
+        _journal.Apply(erase);
+        Assert.Null(Waiting);
+
+        _journal.Apply(ReminderStateTests.Change(ReminderStateTests.Due("users/ann", "k", _journal.Now)));
+        _journal.Apply(erase);
+
+        Assert.NotNull(Waiting);
+    }
+
+    [Theory, InlineData(0), InlineData(1)]
+    public void A_dropped_message_makes_a_purge_due_if_its_recipient_is_erased(int erases)
+    {
+        var edit = ReminderStateTests.Due("users/ann", "k", _journal.Now);
+        _journal.Apply(new AdoptCatalog());
+        _journal.Apply(ReminderStateTests.Change(edit));
+
+        var drop = new MessageEdit(MessageAction.Drop, edit.Reminder) { Count = erases };
+        _journal.Apply(new ChangeMessages(MessageEdit.Encode([drop]), _journal.Now.UtcTicks));
+
+        Assert.Equal(erases > 0, Waiting is not null);
     }
 
     [Fact]

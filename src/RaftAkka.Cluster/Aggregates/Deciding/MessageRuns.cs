@@ -88,7 +88,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
         services.FailingMessages.Remove(message.Stored);
         if (ending is not AfterErase.Parked(var erases))
         {
-            End(message, new(MessageAction.Drop, message.Stored));
+            End(message, new(MessageAction.Drop, message.Stored) { Count = 1 });
             services.Metrics.OnMessage(failure: null);
             return;
         }
