@@ -23,7 +23,8 @@ internal sealed class BatchCall(WriteConnection writer)
         rows.Database.AutoSavepointsEnabled = false;
         try
         {
-            await HandleAsync(envelopes, handle).ConfigureAwait(false);
+            using var times = new UtcTimes(rows);
+            await HandleAsync(envelopes, handle, times).ConfigureAwait(false);
             await rows.SaveChangesAsync(token).ConfigureAwait(false);
         }
         finally
@@ -33,10 +34,15 @@ internal sealed class BatchCall(WriteConnection writer)
     }
 
     private async Task HandleAsync(
-        IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle)
+        IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle,
+        UtcTimes times)
     {
         using var order = new SqlOrder(writer);
-        var events = new BatchEvents(envelopes, betweenEvents: order.Require);
+        var events = new BatchEvents(envelopes, betweenEvents: () =>
+        {
+            order.Require();
+            times.Convert();
+        });
         try
         {
             await handle(events).ConfigureAwait(false);

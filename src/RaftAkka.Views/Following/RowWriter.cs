@@ -100,8 +100,9 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     private Task ChangeAsync(Func<Task> change, CancellationToken token) => WriteAsync(
         async () =>
         {
+            using var times = new UtcTimes(_parts!.Rows);
             await change().ConfigureAwait(false);
-            await _parts!.Rows.SaveChangesAsync(token).ConfigureAwait(false);
+            await _parts.Rows.SaveChangesAsync(token).ConfigureAwait(false);
         },
         token);
 

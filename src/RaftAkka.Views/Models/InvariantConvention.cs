@@ -68,12 +68,14 @@ internal sealed class InvariantConvention
         // The type's mapping does this for EF Core. Libraries such as linq2db look at the property.
         var stored = (converted ?? property.ClrType).Plain();
         if (converted is null && stored == typeof(DateTime)) property.SetValueConverter(StoredForms.Utc);
-        if (Collations.For(stored) is not { } collation || property.DeclaringType.IsMappedToJson()) return;
+        if (property.DeclaringType.IsMappedToJson()) return;
 
-        // In a column of a type such as decimal(18, 2), SQLite would store a floating-point number.
-        property.SetColumnType("TEXT");
-        if (property.FindAnnotation(RelationalAnnotationNames.Collation) is null)
-            property.SetCollation(collation);
+        var own = property[RelationalAnnotationNames.Collation];
+        if (own is null && Collations.For(stored) is { } collation) property.SetCollation(collation);
+
+        var declared = $"{own} {property[RelationalAnnotationNames.ColumnType]}".Split(' ');
+        if (converted is null && stored == typeof(string) && declared.Any(Collations.IsNoCase))
+            property.SetTypeMapping(StoredForms.NoCase);
     }
 
     // The ready-made converters of EF Core name their culture, and providers recognize some by their class.

@@ -19,6 +19,8 @@ internal static class Collations
     public static string? For(Type stored) =>
         stored == typeof(decimal) ? Decimal : stored == typeof(DateTimeOffset) ? Instant : null;
 
+    public static bool IsNoCase(string name) => name.Equals("NOCASE", StringComparison.OrdinalIgnoreCase);
+
     public static void AddTo(SqliteConnection connection)
     {
         connection.CreateCollation(Decimal, (left, right) => Compare(left, right, AsDecimal));

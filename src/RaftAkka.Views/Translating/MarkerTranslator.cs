@@ -35,10 +35,11 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
             (nameof(Markers.IfSorted), [var a, var b, var plain, var exact]) =>
                 IsSorted(a) && IsSorted(b) ? plain : exact,
             (nameof(Markers.SortKey), [var value, var rank]) => IsSorted(value) ? value : Mapped(rank),
-            (nameof(Markers.HasPrefix), [var text, var prefix, var exact]) =>
+            (nameof(Markers.HasPrefix), [var text, var prefix, var exact, SqlConstantExpression flag]) =>
                 (text.TypeMapping?.Converter ?? prefix.TypeMapping?.Converter) is null
-                    ? HasPrefix(Mapped(text), Mapped(prefix))
+                    ? HasPrefix(Mapped(text), Mapped(prefix), isOrdinal: flag.Value is true)
                     : exact,
+            (nameof(Markers.WallClock), [var time]) => sql.ApplyTypeMapping(time, StoredForms.WallClock),
             (nameof(Markers.Collated), [var value]) => Collated(value),
             _ => null,
         };
@@ -56,16 +57,28 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
     private static Type StoredType(SqlExpression value) =>
         (value.TypeMapping?.Converter?.ProviderClrType ?? value.Type).Plain();
 
+    private static bool HasOwnCollation(SqlExpression value) =>
+        value is CollateExpression { Collation: Collations.Decimal or Collations.Instant };
+
+    // A decimal to which the model gives a column type such as REAL.
+    private static bool IsNumeric(SqlExpression value) =>
+        value.TypeMapping is { StoreType: not "TEXT" } && StoredType(value) == typeof(decimal);
+
     // In SQLite, a result inherits a collation that any of its operands names. "10" and "9" must not sort as
     // numbers only because a price has chosen them.
-    private static SqlExpression Collated(SqlExpression value)
+    private SqlExpression Collated(SqlExpression value)
     {
         var stored = StoredType(value);
         var isText = stored == typeof(string) || stored == typeof(char);
-        var collation = isText && OwnCollations.AreIn(value) ? Binary : Collations.For(stored);
-        return collation is null || value is CollateExpression
-            ? value
-            : new CollateExpression(value, collation);
+        var collation = isText && Search.Finds(value, HasOwnCollation) ? Binary : Collations.For(stored);
+        if (collation is null || value is CollateExpression) return value;
+
+        // Only a bare numeric column turns the text that it is compared with into a number.
+        if (value is not (ColumnExpression or SqlParameterExpression or SqlConstantExpression)
+            && stored == typeof(decimal) && value.TypeMapping is { } mapping
+            && Search.Finds(value, IsNumeric))
+            value = sql.Convert(value, value.Type, mapping.WithStoreTypeAndSize("TEXT", size: null));
+        return new CollateExpression(value, collation);
     }
 
     // This also takes a value out of its box.
@@ -101,28 +114,37 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
         return sql.MakeBinary(kind, Collated(left), Collated(right), typeMapping: null)!;
     }
 
-    // Unlike LIKE, a range heeds case, has no wildcards, and uses an ordinary index.
-    private SqlExpression HasPrefix(SqlExpression text, SqlExpression prefix)
+    // Unlike LIKE, a range has no wildcards, and uses an ordinary index. Only BINARY and NOCASE are known to
+    // keep all strings with one prefix together.
+    private SqlExpression HasPrefix(SqlExpression text, SqlExpression prefix, bool isOrdinal)
     {
-        var bytes = new CollateExpression(text, Binary);
         var end = sql.Add(prefix, sql.Convert(sql.Constant(BehindAll), typeof(string), prefix.TypeMapping));
-        return sql.AndAlso(sql.GreaterThanOrEqual(bytes, prefix), sql.LessThan(bytes, end));
+        var byBytes = InRange(new CollateExpression(text, Binary));
+        var ignoresCase = text is CollateExpression named
+            ? Collations.IsNoCase(named.Collation)
+            : text.TypeMapping == StoredForms.NoCase;
+        if (!ignoresCase) return byBytes;
+
+        return isOrdinal ? sql.AndAlso(InRange(text), byBytes) : InRange(text);
+
+        SqlExpression InRange(SqlExpression value) =>
+            sql.AndAlso(sql.GreaterThanOrEqual(value, prefix), sql.LessThan(value, end));
     }
 
-    private sealed class OwnCollations : ExpressionVisitor
+    private sealed class Search(Func<SqlExpression, bool> matches) : ExpressionVisitor
     {
         private bool _isFound;
 
-        public static bool AreIn(SqlExpression value)
+        public static bool Finds(SqlExpression value, Func<SqlExpression, bool> matches)
         {
-            var search = new OwnCollations();
+            var search = new Search(matches);
             search.Visit(value);
             return search._isFound;
         }
 
         protected override Expression VisitExtension(Expression node)
         {
-            _isFound |= node is CollateExpression { Collation: Collations.Decimal or Collations.Instant };
+            _isFound |= node is SqlExpression value && matches(value);
             return node is SelectExpression ? node : base.VisitExtension(node);
         }
     }

@@ -37,7 +37,10 @@ internal static class Markers
     public static T SortKey<T>(T value, object? rank) => value;
 
     /// <summary>Looks for a range of strings, unless the column has a converter.</summary>
-    public static bool HasPrefix(string text, string prefix, bool exact) => exact;
+    public static bool HasPrefix(string text, string prefix, bool exact, bool isOrdinal) => exact;
+
+    /// <summary>Gives SQL a local time as its clock shows it, and not as UTC.</summary>
+    public static T WallClock<T>(T time) => time;
 
     /// <summary>Gives a computed value the collation that a column of its type has.</summary>
     public static T Collated<T>(T value) => value;

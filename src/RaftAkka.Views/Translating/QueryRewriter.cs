@@ -78,8 +78,8 @@ internal sealed class QueryRewriter : ExpressionVisitor
     {
         List<Expression> operands =
             call.Object is null ? [.. call.Arguments] : [call.Object, .. call.Arguments];
-        if (operands[^1] is ConstantExpression { Value: StringComparison.Ordinal } && operands.Count == 3)
-            operands.RemoveAt(2);
+        var isOrdinal = operands is [_, _, ConstantExpression { Value: StringComparison.Ordinal }];
+        if (isOrdinal) operands.RemoveAt(2);
 
         switch (call.Method.Name, operands)
         {
@@ -89,7 +89,8 @@ internal sealed class QueryRewriter : ExpressionVisitor
                 var start =
                     prefix.Type == typeof(char) ? Expression.Call(prefix, nameof(ToString), []) : prefix;
                 return Markers.Call(
-                    nameof(Markers.HasPrefix), null, Visit(text), Visit(start), Exactly(call));
+                    nameof(Markers.HasPrefix), null, Visit(text), Visit(start), Exactly(call),
+                    Expression.Constant(isOrdinal));
 
             // These agree, and are several times faster.
             case (nameof(string.IsNullOrEmpty), _):

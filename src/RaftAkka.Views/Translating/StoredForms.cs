@@ -18,12 +18,16 @@ internal sealed class StoredForms : IRelationalTypeMappingSourcePlugin
     public static readonly ValueConverter<DateTime, DateTime> Utc =
         new(time => AsUtc(time), stored => AsUtc(stored));
 
+    /// <summary>Keeps the digits of a local time, for a comparison with a date.</summary>
+    public static readonly RelationalTypeMapping WallClock =
+        Time(new(time => DateTime.SpecifyKind(time, DateTimeKind.Utc), stored => AsUtc(stored)));
+
+    /// <summary>Marks a column with the collation NOCASE. A mapping follows it through subqueries.</summary>
+    public static readonly RelationalTypeMapping NoCase = new StringTypeMapping("TEXT", DbType.String);
+
     private static readonly Dictionary<Type, RelationalTypeMapping> Mappings = new RelationalTypeMapping[]
     {
-        Text<DateTime>(
-            DbType.DateTime, Utc,
-            time => AsUtc(time).ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
-            text => AsUtc(DateTime.Parse(text, CultureInfo.InvariantCulture))),
+        Time(Utc),
         Text<TimeOnly>(
             DbType.Time, converter: null,
             time => time.ToString(
@@ -43,9 +47,14 @@ internal sealed class StoredForms : IRelationalTypeMappingSourcePlugin
     public RelationalTypeMapping? FindMapping(in RelationalTypeMappingInfo mappingInfo) =>
         mappingInfo.ClrType is { } type ? Mappings.GetValueOrDefault(type) : null;
 
-    private static DateTime AsUtc(DateTime time) => time.Kind == DateTimeKind.Local
+    public static DateTime AsUtc(DateTime time) => time.Kind == DateTimeKind.Local
         ? time.ToUniversalTime()
         : DateTime.SpecifyKind(time, DateTimeKind.Utc);
+
+    private static Mapping Time(ValueConverter<DateTime, DateTime> converter) => Text<DateTime>(
+        DbType.DateTime, converter,
+        time => AsUtc(time).ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
+        text => AsUtc(DateTime.Parse(text, CultureInfo.InvariantCulture)));
 
     private static Mapping Text<T>(
         DbType dbType, ValueConverter? converter, Expression<Func<T, string>> write,

@@ -74,16 +74,6 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
         Assert.Matches("^SCAN .* INDEX IX_Specimens_Price$", PlanOf(rows.OrderBy(row => row.Price).Take(10)));
         Assert.Matches("^SCAN .* INDEX IX_Specimens_At$", PlanOf(rows.OrderByDescending(row => row.At)));
         Assert.Null(view.Database.GetDbConnection().ExecuteScalar(Collations.FindOthers));
-
-        string PlanOf(IQueryable query)
-        {
-            using var command = query.CreateDbCommand();
-            command.CommandText = $"EXPLAIN QUERY PLAN {command.CommandText}";
-            using var reader = command.ExecuteReader();
-            var steps = new List<string>();
-            while (reader.Read()) steps.Add(reader.GetString(3));
-            return string.Join("; ", steps);
-        }
     }
 
     [Fact]
@@ -130,9 +120,67 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
 
         const string Dear = "SELECT Price FROM Ticket WHERE Price > 50 ORDER BY Price";
         Assert.Equal(["60.0", "120.0"], connection.Query<string>(Dear));
+        const string Above = "SELECT COUNT(*) FROM Ticket WHERE CAST(COALESCE(Price, 0) AS REAL) > @limit";
+        Assert.Equal(2, connection.ExecuteScalar<int>(Above, new { limit = 50m }));
         Assert.Equal(120m, connection.ExecuteScalar<decimal>("SELECT MAX(Price) FROM Ticket"));
         Assert.Equal([60m, 120m], tickets.OrderBy(ticket => ticket.Price).Select(ticket => ticket.Price));
         Assert.Equal(DateTimeKind.Utc, tickets.Single(ticket => ticket.Opened == Noon).Opened.Kind);
+    }
+
+    [Fact]
+    public async Task A_decimal_with_a_numeric_column_type_stays_a_number()
+    {
+        await using var view = await StartAsync<Shop>(
+            new Offer { Id = 1, Real = 9.5m, Fixed = 9.5m }, new Offer { Id = 2, Real = 120, Fixed = 120 },
+            new Offer { Id = 3 });
+        await view.Database.OpenConnectionAsync();
+        var (connection, offers, limit) = (view.Database.GetDbConnection(), view.Set<Offer>(), 50m);
+        Expression<Func<Offer, bool>>[] tests =
+        [
+            row => row.Real > limit, row => row.Fixed == 120, row => (row.Fixed ?? 0) > limit,
+            row => (row.Id > 0 ? row.Real : 0) > limit, row => row.Real * 2 > limit,
+            row => new[] { limit, 120 }.Contains(row.Real), row => (row.Fixed ?? row.Real) == 120,
+            row => offers.Where(one => one.Id == row.Id).Select(one => one.Real).First() > limit,
+        ];
+
+        Assert.Equal([2], connection.Query<int>("SELECT Id FROM Offer GROUP BY Id HAVING MAX(Real) > 50"));
+        Assert.Equal([2], connection.Query<int>("SELECT Id FROM Offer WHERE COALESCE(Fixed, 0) > 50"));
+        Assert.All(tests, test => Assert.Equal([2], offers.Where(test).Select(row => row.Id)));
+        Assert.Equal([3, 1, 2], offers.OrderBy(row => row.Fixed ?? 0).Select(row => row.Id));
+        Assert.Equal((129.5m, 120m), (offers.Sum(row => row.Real), offers.Max(row => row.Real)));
+    }
+
+    [Fact]
+    public async Task A_prefix_ignores_case_in_a_NOCASE_column_and_uses_its_index()
+    {
+        await using var view = await StartAsync<Shop>(
+            new Offer { Id = 1, Code = "az1" }, new Offer { Id = 2, Code = "AZ2" },
+            new Offer { Id = 3, Code = "a_" });
+        await view.Database.OpenConnectionAsync();
+        var (offers, prefix) = (view.Set<Offer>(), "AZ");
+        var any = offers.Where(row => row.Code.StartsWith(prefix));
+        var exact = offers.Where(row => row.Code.StartsWith(prefix, StringComparison.Ordinal));
+
+        Assert.Equal([1, 2], any.Select(row => row.Id).ToList().Order());
+        Assert.Equal([2], exact.Select(row => row.Id));
+        Assert.Equal(2, offers.OrderBy(row => row.Id).Take(9).Count(row => row.Code.StartsWith("Az")));
+        Assert.All([any, exact], query => Assert.Matches("^SEARCH .* INDEX IX_", PlanOf(query)));
+    }
+
+    // Only a process outside UTC, as with TZ=Europe/Berlin, can fail this.
+    [Fact]
+    public async Task A_date_equals_a_local_midnight_of_that_day()
+    {
+        var today = DateTime.Today;
+        var noon = DateTime.SpecifyKind(today.AddHours(12), DateTimeKind.Utc);
+        await using var view = await StartAsync(new Specimen { At = noon, MaybeAt = noon });
+        var (rows, local) = (view.Set<Specimen>(), noon.ToLocalTime());
+
+        Assert.Single(rows.Where(row => row.At.Date == today && row.At != today));
+        Assert.Single(rows.Where(row => today.AddDays(1) == row.MaybeAt!.Value.Date.AddDays(1)));
+        Assert.Single(rows.Where(row => row.At.Date < local && row.At == local));
+        Assert.True(rows.Any(row => row.At.Date == DateTime.Today) || DateTime.Today != today);
+        Assert.True(rows.Any(row => row.At.Date == DateTime.Now.Date) || DateTime.Today != today);
     }
 
     [Theory]
@@ -165,6 +213,7 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
         var soon = view.Set<Ticket>().Where(ticket => ticket.Due < ticket.Opened.AddDays(2));
 
         Assert.Equal([6], await soon.Select(ticket => ticket.Due.Day).ToListAsync());
+        Assert.Single(view.Set<Ticket>().Where(ticket => ticket.Opened.Date.AddDays(2) > ticket.Due));
     }
 
     [Fact]
@@ -212,14 +261,27 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    private static string PlanOf(IQueryable query)
+    {
+        using var command = query.CreateDbCommand();
+        command.CommandText = $"EXPLAIN QUERY PLAN {command.CommandText}";
+        using var reader = command.ExecuteReader();
+        var steps = new List<string>();
+        while (reader.Read()) steps.Add(reader.GetString(3));
+        return string.Join("; ", steps);
+    }
+
     private static string Twice(string text) => text + text;
 
     private static decimal Twice(decimal number) => 2 * number;
 
-    private async Task<SumBook> StartAsync(params object[] stored)
+    private Task<SumBook> StartAsync(params object[] stored) => StartAsync<Cabinet>(stored);
+
+    private async Task<SumBook> StartAsync<TRows>(params object[] stored)
+        where TRows : SumBook
     {
         _copy.Handler.After = (_, rows) => rows.AddRangeAsync(stored);
-        await _copy.Start<Cabinet, Bookkeeper>().BookAsync("a", 1);
+        await _copy.Start<TRows, Bookkeeper>().BookAsync("a", 1);
         await _copy.Views.WaitForEndAsync(LedgerCopy.Name, Patience.Limit);
         return _copy.Open();
     }
@@ -233,6 +295,30 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
         public DateTime Opened { get; init; }
 
         public DateTime Due { get; init; }
+    }
+
+    internal sealed class Offer
+    {
+        public int Id { get; init; }
+
+        public string Code { get; init; } = "";
+
+        public decimal Real { get; init; }
+
+        public decimal? Fixed { get; init; }
+    }
+
+    internal sealed class Shop(DbContextOptions<Shop> options) : SumBook(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            var offers = modelBuilder.Entity<Offer>();
+            offers.Property(offer => offer.Id).ValueGeneratedNever();
+            offers.Property(offer => offer.Code).UseCollation("NOCASE");
+            offers.Property(offer => offer.Real).HasColumnType("REAL");
+            offers.Property(offer => offer.Fixed).HasColumnType("decimal(18,2)");
+            offers.HasIndex(offer => offer.Code);
+        }
     }
 
     internal sealed class Cabinet(DbContextOptions<Cabinet> options) : SumBook(options)

@@ -125,7 +125,7 @@ internal sealed class Specimen
         rows.Property(row => row.Id).ValueGeneratedNever();
         rows.Property(row => row.Stage).HasConversion<string>();
         rows.Property(row => row.MaybeStage).HasConversion<string>();
-        rows.Property(row => row.MaybePrice).HasColumnType("decimal(18, 2)");
+        rows.Property(row => row.MaybePrice).HasPrecision(18, 2);
         rows.ComplexProperty(row => row.Complex);
         rows.ComplexProperty(row => row.Json).ToJson();
         foreach (var column in (string[])["Name", "Price", "Guid", "At", "Zoned", "Letter", "Stage", "Float"])
