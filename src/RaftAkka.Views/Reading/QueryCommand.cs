@@ -1,4 +1,5 @@
 using System.Data;
+using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
@@ -10,6 +11,11 @@ internal sealed class QueryCommand : SqliteCommand
     private bool _hasWaited;
     private CancellationToken _token;
     private sqlite3? _lastHandle;
+
+    private StatementWatch? Watch => (Connection as QueryConnection)?.Watch;
+
+    // An earlier statement of the same command may have had an effect, such as a temporary table.
+    private bool IsRepeatable => !CommandText.AsSpan().TrimEnd().TrimEnd(';').Contains(';');
 
     // The other synchronous methods call this one.
     public override SqliteDataReader ExecuteReader(CommandBehavior behavior)
@@ -24,7 +30,7 @@ internal sealed class QueryCommand : SqliteCommand
         }
 
         return Connection is QueryConnection own
-            ? own.Execute(() => base.ExecuteReader(behavior), _token)
+            ? own.Execute(() => base.ExecuteReader(behavior), new WaitMode(IsAsync: _hasWaited, _token))
             : base.ExecuteReader(behavior);
     }
 
@@ -38,6 +44,13 @@ internal sealed class QueryCommand : SqliteCommand
     public override Task<int> ExecuteNonQueryAsync(CancellationToken cancellationToken) =>
         RunAsync(ExecuteNonQuery, cancellationToken);
 
+    protected override DbDataReader ExecuteDbDataReader(CommandBehavior behavior) =>
+        Watched(ExecuteReader(behavior));
+
+    protected override async Task<DbDataReader> ExecuteDbDataReaderAsync(
+        CommandBehavior behavior, CancellationToken cancellationToken) =>
+        Watched(await ExecuteReaderAsync(behavior, cancellationToken).ConfigureAwait(false));
+
     protected override void Dispose(bool disposing)
     {
         var own = disposing ? Connection as QueryConnection : null;
@@ -45,24 +58,27 @@ internal sealed class QueryCommand : SqliteCommand
         own?.OnCommandEnded();
     }
 
+    private DbDataReader Watched(SqliteDataReader reader) =>
+        Watch is { } watch ? new QueryReader(reader, watch) : reader;
+
     private async Task<T> RunAsync<T>(Func<T> execute, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         await WaitAsync(new WaitMode(IsAsync: true, token)).ConfigureAwait(false);
-        var source = (Connection as QueryConnection)?.Source;
-        if (source is not null
-            && !await source.Slots.TryBeginAsync(source.Timeout, token).ConfigureAwait(false))
-            throw source.Busy();
-
         (_hasWaited, _token) = (true, token);
         try
         {
             return execute();
         }
+        catch when (Watch is { IsTurnedAway: true } watch && IsRepeatable)
+        {
+            // Only running it has shown that it is slow. It frees its thread, and begins again later.
+            await watch.WaitForPermitAsync(token).ConfigureAwait(false);
+            return execute();
+        }
         finally
         {
             (_hasWaited, _token) = (false, default);
-            source?.Slots.End();
         }
     }
 

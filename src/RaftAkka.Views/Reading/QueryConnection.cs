@@ -84,16 +84,16 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public Task BeforeCommandAsync(WaitMode mode) => CatchUpAsync(mode);
 
-    public SqliteDataReader Execute(Func<SqliteDataReader> execute, CancellationToken token)
+    public SqliteDataReader Execute(Func<SqliteDataReader> execute, WaitMode mode)
     {
         if (Watch is not { } watch) return execute();
 
         // A query within the loop over another one must not cancel that loop later.
-        var afterwards = IsReading ? watch.Token : token;
-        watch.Token = token;
+        var afterwards = IsReading ? watch.Token : mode.Token;
+        watch.Token = mode.Token;
         try
         {
-            var reader = watch.Execute(execute);
+            var reader = watch.Run(execute, mode.IsAsync);
             _readers.RemoveAll(former => former.IsClosed);
             _readers.Add(reader);
             return reader;
@@ -107,7 +107,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public void OnCommandEnded()
     {
-        if (!IsReading) Watch?.ReleaseSlot();
+        if (!IsReading) Watch?.OnIdle();
     }
 
     protected override async ValueTask<DbTransaction> BeginDbTransactionAsync(

@@ -3,13 +3,9 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace RaftAkka.Views.Reading;
 
-/// <summary>
-/// Tells a connection for queries that its context opens it, says why a query was interrupted between two
-/// rows, and refuses all saves.
-/// </summary>
+/// <summary>Tells a connection for queries that its context opens it, and refuses all saves.</summary>
 /// <param name="name">The view's name.</param>
-internal sealed class QueryInterceptor(string name)
-    : IDbConnectionInterceptor, IDbCommandInterceptor, ISaveChangesInterceptor
+internal sealed class QueryInterceptor(string name) : IDbConnectionInterceptor, ISaveChangesInterceptor
 {
     public InterceptionResult ConnectionOpening(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
@@ -22,18 +18,6 @@ internal sealed class QueryInterceptor(string name)
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result,
         CancellationToken cancellationToken = default) =>
         new(ConnectionOpening(connection, eventData, result));
-
-    // EF Core closes the reader while SQLite's own exception leaves the loop, and still frees it after this.
-    public InterceptionResult DataReaderClosing(
-        DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
-    {
-        (command.Connection as QueryConnection)?.Watch?.ThrowIfInterrupted();
-        return result;
-    }
-
-    public ValueTask<InterceptionResult> DataReaderClosingAsync(
-        DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result) =>
-        new(DataReaderClosing(command, eventData, result));
 
     public InterceptionResult<int> SavingChanges(
         DbContextEventData eventData, InterceptionResult<int> result) => throw CannotWrite();

@@ -10,11 +10,11 @@ namespace RaftAkka.Views.Reading;
 [SuppressMessage("Design", "CA1001", Justification = "The semaphores have no wait handles.")]
 internal sealed class QuerySlots(int count)
 {
-    /// <summary>How many more asynchronous commands may have begun, and block a thread for a slot.</summary>
+    /// <summary>How many more slow asynchronous statements may block a thread for a slot.</summary>
     public const int BlockedMax = 16;
 
     private readonly SemaphoreSlim _slots = new(count);
-    private readonly SemaphoreSlim _threads = new(count + BlockedMax);
+    private readonly SemaphoreSlim _permits = new(count + BlockedMax);
 
     /// <summary>Leaves one core to the rest of the process.</summary>
     public QuerySlots()
@@ -24,11 +24,14 @@ internal sealed class QuerySlots(int count)
 
     public int Count => count;
 
-    /// <summary>Waits, without a thread, until an asynchronous command may begin.</summary>
-    public Task<bool> TryBeginAsync(TimeSpan timeout, CancellationToken token) =>
-        _threads.WaitAsync(timeout, token);
+    public int FreePermits => _permits.CurrentCount;
 
-    public void End() => _threads.Release();
+    public bool TryTakePermit() => _permits.Wait(0);
+
+    public Task<bool> WaitForPermitAsync(TimeSpan timeout, CancellationToken token) =>
+        _permits.WaitAsync(timeout, token);
+
+    public void ReleasePermit() => _permits.Release();
 
     /// <summary>Blocks until a slow statement may go on. SQLite calls it, so it never throws.</summary>
     public bool TryTake(TimeSpan timeout, CancellationToken token)

@@ -5,8 +5,8 @@ namespace RaftAkka.Views.Reading;
 
 /// <summary>
 /// Watches the statements of one open connection, through SQLite's progress handler. It stops a canceled one,
-/// and lets a slow one compute only with one of the <see cref="QuerySlots"/>. A lookup ends before the first
-/// look, so it needs no slot.
+/// and lets a slow one compute only with one of the <see cref="QuerySlots"/>. An asynchronous call also needs
+/// a permit before it blocks its thread for a slot. A lookup ends before the first look, so it needs neither.
 /// </summary>
 internal sealed class StatementWatch : IDisposable
 {
@@ -21,7 +21,10 @@ internal sealed class StatementWatch : IDisposable
     private readonly sqlite3 _handle;
     private Timer? _sliceEnd;
     private long? _takenAt;
-    private bool _isExecuting;
+    private bool _hasPermit;
+    private bool _isSlow;
+    private bool _wasActive;
+    private Call? _call;
     private Exception? _interruption;
 
     public StatementWatch(QuerySource source, sqlite3 handle)
@@ -30,62 +33,96 @@ internal sealed class StatementWatch : IDisposable
         raw.sqlite3_progress_handler(handle, StepsPerLook, _ => MayGoOn() ? 0 : 1, null);
     }
 
+    private enum Call { Synchronous, Asynchronous, WithoutPermit }
+
     /// <summary>Cancels the statement that runs, also while it looks for its later rows.</summary>
     public CancellationToken Token { get; set; }
 
-    /// <summary>Runs a statement up to its first row.</summary>
-    public T Execute<T>(Func<T> execute)
+    /// <summary>Whether the last call was interrupted because no permit was free.</summary>
+    public bool IsTurnedAway { get; private set; }
+
+    /// <summary>Whether the next asynchronous call should first wait for a permit.</summary>
+    public bool NeedsPermit => _isSlow && !_hasPermit;
+
+    /// <summary>Runs a statement up to its next row. SQLite only says "interrupted"; this says why.</summary>
+    public T Run<T>(Func<T> step, bool isAsync)
     {
-        _interruption = null;
-        lock (_lock) _isExecuting = true;
+        (_interruption, IsTurnedAway) = (null, false);
+        lock (_lock) (_call, _wasActive) = (isAsync ? Call.Asynchronous : Call.Synchronous, true);
         try
         {
-            return execute();
+            return step();
         }
-        catch when (_interruption is not null)
+        catch when (_interruption is { } reason)
         {
-            ThrowIfInterrupted();
-            throw;
+            throw reason;
         }
         finally
         {
-            lock (_lock) _isExecuting = false;
+            lock (_lock) _call = null;
         }
     }
 
-    /// <summary>SQLite only says "interrupted". This throws the reason instead, once.</summary>
-    public void ThrowIfInterrupted()
+    /// <summary>Waits without a thread.</summary>
+    public async Task WaitForPermitAsync(CancellationToken token)
     {
-        if (Interlocked.Exchange(ref _interruption, null) is { } reason) throw reason;
+        Release();
+        if (!await _source.Slots.WaitForPermitAsync(_source.Timeout, token).ConfigureAwait(false))
+            throw _source.Busy();
+
+        KeepPermit();
     }
 
-    public void ReleaseSlot()
+    /// <summary>Call it when no statement runs any more.</summary>
+    public void OnIdle()
     {
-        lock (_lock)
-        {
-            if (_takenAt is null) return;
-
-            _takenAt = null;
-            _sliceEnd?.Dispose();
-            _source.Slots.Release();
-        }
+        _isSlow = false;
+        Release();
     }
 
     // The pool lends the handle to another connection next.
     public void Dispose()
     {
         raw.sqlite3_progress_handler(_handle, 0, null, null);
-        ReleaseSlot();
+        Release();
     }
 
     private bool MayGoOn()
     {
-        if (!Token.IsCancellationRequested && (HasSlot() || TryTakeSlot())) return true;
+        _isSlow = true;
+        if (Token.IsCancellationRequested) return Interrupt();
+        if (_call is null or Call.Synchronous || _hasPermit || TryTakePermit())
+            return HasSlot() || TryTakeSlot() || Interrupt();
 
-        ReleaseSlot();
+        // Most calls reach a row before the next look, and their reader then waits without a thread.
+        IsTurnedAway = _call == Call.WithoutPermit;
+        lock (_lock) _call = Call.WithoutPermit;
+        return !IsTurnedAway || Interrupt();
+    }
+
+    private bool Interrupt()
+    {
+        Release();
         _interruption =
             Token.IsCancellationRequested ? new OperationCanceledException(Token) : _source.Busy();
         return false;
+    }
+
+    private bool TryTakePermit()
+    {
+        if (!_source.Slots.TryTakePermit()) return false;
+
+        KeepPermit();
+        return true;
+    }
+
+    private void KeepPermit()
+    {
+        lock (_lock)
+        {
+            (_hasPermit, _isSlow) = (true, true);
+            StartSlice();
+        }
     }
 
     private bool HasSlot()
@@ -104,16 +141,46 @@ internal sealed class StatementWatch : IDisposable
         lock (_lock)
         {
             _takenAt = Stopwatch.GetTimestamp();
-            _sliceEnd = new Timer(_ => OnSliceEnd(), null, TimeSlice, TimeSlice);
+            StartSlice();
         }
 
         return true;
     }
 
-    // Nothing tells when a reader is between two rows. If it computes, it asks again at its next look.
+    private void StartSlice()
+    {
+        _wasActive = true;
+        _sliceEnd?.Dispose();
+        _sliceEnd = new Timer(_ => OnSliceEnd(), null, TimeSlice, TimeSlice);
+    }
+
+    // Between two rows, a reader loses its slot. It loses its permit too, once it has rested for a slice.
     private void OnSliceEnd()
     {
         lock (_lock)
-            if (!_isExecuting) HasSlot();
+        {
+            if (_call is not null) return;
+
+            if (_wasActive) HasSlot();
+            else Release();
+            _wasActive = false;
+        }
+    }
+
+    private void ReleaseSlot()
+    {
+        if (_takenAt is not null) _source.Slots.Release();
+        _takenAt = null;
+    }
+
+    private void Release()
+    {
+        lock (_lock)
+        {
+            ReleaseSlot();
+            _sliceEnd?.Dispose();
+            if (_hasPermit) _source.Slots.ReleasePermit();
+            (_hasPermit, _sliceEnd) = (false, null);
+        }
     }
 }

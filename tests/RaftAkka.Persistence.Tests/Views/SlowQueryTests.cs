@@ -1,3 +1,4 @@
+using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -40,15 +41,13 @@ public sealed class SlowQueryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_burst_computes_one_at_a_time_and_blocks_few_threads()
+    public async Task A_burst_computes_one_at_a_time()
     {
-        var (computing, begun) = (0, 0);
+        var computing = 0;
         var counts = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => Task.Run(async () =>
         {
             await using var ledger = Open(row =>
             {
-                if (row == 1) Assert.InRange(Interlocked.Increment(ref begun), 1, 1 + QuerySlots.BlockedMax);
-                if (row == 2 * SlowRow) Interlocked.Decrement(ref begun);
                 if (row < SlowRow) return;
 
                 Assert.Equal(1, Interlocked.Increment(ref computing));
@@ -73,6 +72,51 @@ public sealed class SlowQueryTests : IDisposable
 
         _slots.Release();
         Assert.True(_slots.TryTake(Patience.Limit, CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task Slow_queries_with_all_permits_let_a_lookup_pass_and_further_ones_block_no_thread()
+    {
+        Assert.True(_slots.TryTake(Patience.Limit, CancellationToken.None));
+        var blocked = Enumerable.Range(0, 1 + QuerySlots.BlockedMax).Select(_ => Task.Factory.StartNew(
+            () => ListAsync($"= {SlowRow} LIMIT 1"), CancellationToken.None, TaskCreationOptions.LongRunning,
+            TaskScheduler.Default).Unwrap()).ToList();
+        Assert.True(SpinWait.SpinUntil(() => _slots.FreePermits == 0, Patience.Limit));
+
+        await using var ledger = Open(timeout: TimeSpan.Zero);
+        Assert.Equal(0, await ledger.Sums.CountAsync());
+
+        // These calls return, although the slot is taken.
+        var beforeFirstRow = ListAsync($"= {SlowRow} LIMIT 1");
+        var betweenRows = ListAsync($"> 0 LIMIT {SlowRow}");
+        Assert.False(beforeFirstRow.IsCompleted || betweenRows.IsCompleted);
+
+        // SQLite cannot pause within its search for a later row.
+        await Assert.ThrowsAsync<ViewUnavailableException>(() => ListAsync("< 2"));
+
+        _slots.Release();
+        Assert.All(await Task.WhenAll([.. blocked, beforeFirstRow]), rows => Assert.Equal([SlowRow], rows));
+        Assert.Equal(Enumerable.Range(1, SlowRow), await betweenRows);
+        Assert.Equal(1 + QuerySlots.BlockedMax, _slots.FreePermits);
+
+        async Task<List<int>> ListAsync(string condition)
+        {
+            await using var own = Open();
+            return await Query(own, condition).ToListAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Dapper_learns_the_reason_of_a_refusal_between_two_rows()
+    {
+        Assert.True(_slots.TryTake(Patience.Limit, CancellationToken.None));
+        await using var ledger = Open(timeout: TimeSpan.FromMilliseconds(50));
+        await ledger.Database.OpenConnectionAsync();
+        var connection = ledger.Database.GetDbConnection();
+        const string Sql = $"{Numbers} SELECT Value FROM n WHERE Value < 2";
+
+        await Assert.ThrowsAsync<ViewUnavailableException>(() => connection.QueryAsync<int>(Sql));
+        Assert.Throws<ViewUnavailableException>(() => connection.Query<int>(Sql));
     }
 
     [Theory]
