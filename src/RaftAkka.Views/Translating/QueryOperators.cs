@@ -31,6 +31,9 @@ internal static class QueryOperators
                     null, [Select(call.Arguments[0], Markers.CallCollated), .. call.Arguments.Skip(1)]),
 
             // One side may have an enum's names, and the other its numbers.
+            ("Contains", [MethodCallExpression { Method.Name: "Select" } source, var item])
+                when element!.IsEnum && !IsColumn(LambdaOf(source.Arguments[1]).Body) =>
+                Call(name, [typeof(long?)], Select(source, Number), Number(item)),
             ("Concat" or "Union" or "Except" or "Intersect", [var left, var right]) when element!.IsEnum =>
                 Select(
                     Call(name, [typeof(long?)], Select(left, Number), Select(right, Number)),

@@ -28,10 +28,15 @@ internal sealed class QueryRewriter : ExpressionVisitor
     protected override Expression VisitConditional(ConditionalExpression node) =>
         node.Update(Visit(node.Test), Branch(node.IfTrue), Branch(node.IfFalse));
 
-    protected override Expression VisitBinary(BinaryExpression node) =>
-        node.NodeType == ExpressionType.Coalesce
-            ? node.Update(Branch(node.Left), node.Conversion, Branch(node.Right))
-            : base.VisitBinary(node);
+    protected override Expression VisitBinary(BinaryExpression node) => (node.NodeType, node.Left) switch
+    {
+        (ExpressionType.Coalesce, _) => node.Update(Branch(node.Left), node.Conversion, Branch(node.Right)),
+
+        // EF Core would drop the constant, look at the comparison again, and refuse that of two instants.
+        (ExpressionType.OrElse, ConstantExpression { Value: false })
+            or (ExpressionType.AndAlso, ConstantExpression { Value: true }) => Visit(node.Right),
+        _ => base.VisitBinary(node),
+    };
 
     // The first argument names the property that ExecuteUpdate sets.
     protected override Expression VisitNew(NewExpression node) => node.Type == typeof(Tuple<Delegate, object>)
@@ -53,6 +58,9 @@ internal sealed class QueryRewriter : ExpressionVisitor
 
     private Expression Branch(Expression node) => node switch
     {
+        // A nested choice may have an enum's number where the other branch has its name.
+        ConditionalExpression or BinaryExpression when node.Type.Plain().IsEnum =>
+            Exactly(Expression.Convert(node, node.Type)),
         _ when Scalars.IsOperation(node) => Exactly(node),
         UnaryExpression { NodeType: ExpressionType.Convert } lift => lift.Update(Branch(lift.Operand)),
         _ => Visit(node),

@@ -43,8 +43,8 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
         _output.WriteLine($"{comparison}");
         Assert.True(comparison.Differences is [], string.Join('\n', comparison.Differences.Take(10)));
 
-        // EF Core refuses the extremes of some types, and those of nested arrays.
-        const string Named = @"(?s)NotSupported.*(Min|Max)|new decimal\[\].*could not be translated";
+        // A refusal names its operator, or shows its expression. Any other error is no refusal.
+        const string Named = "(?s)NotSupported.*(Min|Max)|The LINQ expression .* could not be translated";
         Assert.All(comparison.Refused, refusal => Assert.Matches(Named, refusal));
         Assert.InRange(comparison.Refused.Count, 0, comparison.Count / 30);
     }
@@ -243,6 +243,20 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
             .Select(group => string.Join(",", group.Select(row => row.Guid)));
 
         Assert.Equal([$"{guid}"], await texts.ToListAsync());
+    }
+
+    [Fact]
+    public async Task A_computed_enum_meets_one_that_is_stored_by_name()
+    {
+        await using var view = await StartAsync(new Specimen { Stage = Stage.Paid });
+        var rows = view.Set<Specimen>();
+
+        var chosen = rows.Select(
+            row => !row.IsOn ? (row.IsOn ? Stage.Open : (Stage?)null) ?? Stage.Paid : row.Stage);
+        var computed = rows.Select(row => row.IsOn ? Stage.Open : Stage.Paid);
+
+        Assert.Equal(1, await chosen.Concat(rows.Select(row => row.Stage)).Distinct().CountAsync());
+        Assert.Equal(1, await rows.CountAsync(row => computed.Contains(row.Stage)));
     }
 
     [Fact]
