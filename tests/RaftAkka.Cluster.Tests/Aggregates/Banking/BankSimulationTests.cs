@@ -6,11 +6,11 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
 /// <summary>
 /// The real engine and delivery move money, under erases, restores, retries, wrong clocks and a failing
-/// service. The whole sweep has 2,000 seeds.
+/// service. The whole sweep has 2,000 seeds for each of the first two tests.
 /// </summary>
 public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
 {
-    private static readonly int Seeds = Sweep.Of(whole: 500, part: 6);
+    private static readonly int Seeds = Sweep.Of(whole: 1000, part: 6);
 
     private readonly VirtualInstance _instance = new(type => type.Namespace == typeof(Account).Namespace);
     private readonly HashSet<string> _seen = [];
