@@ -168,7 +168,7 @@ public sealed class RaftPersistence : IExtension
             persistenceId, () => EraseAndRestartAsync(connection, persistenceId, named, token));
     }
 
-    private async Task<bool> EraseAndRestartAsync(
+    private static async Task<bool> EraseAndRestartAsync(
         JournalConnection connection, string persistenceId, NamedRecipient? named, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(persistenceId);

@@ -115,7 +115,7 @@ internal sealed class LaterErases
     }
 
     // Damage is a usual reason to restore an earlier moment, so it must not prevent that.
-    private IEnumerable<LogEntry> EntriesOf(PieceName name, CancellationToken cancellation)
+    private LogSlice EntriesOf(PieceName name, CancellationToken cancellation)
     {
         try
         {
@@ -124,7 +124,7 @@ internal sealed class LaterErases
         catch (UnusableBackupException)
         {
             HasGap = true;
-            return [];
+            return LogSlice.Empty;
         }
     }
 

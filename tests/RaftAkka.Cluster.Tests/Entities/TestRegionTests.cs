@@ -1,4 +1,3 @@
-using Akka.Actor;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Tests.Reporting;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Queries;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 

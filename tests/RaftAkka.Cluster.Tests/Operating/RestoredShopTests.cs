@@ -1,5 +1,4 @@
 using RaftAkka.Hosting.Runtime;
-using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
 using RaftAkka.Testing;
 

@@ -89,7 +89,11 @@ public sealed class ConditionalEraseTests : IDisposable
         _journal.Apply(pause == "parked"
             ? Edit(MessageAction.Park, Message("cy", "ann", 1))
             : new PauseDeliveries(Name(pause), IsPaused: true));
-        var patient = new EraseOptions { Timeout = TimeSpan.MaxValue, DelayAsync = (_, _) => throw new() };
+        var patient = new EraseOptions
+        {
+            Timeout = TimeSpan.MaxValue,
+            DelayAsync = (_, _) => throw new InvalidOperationException("The erase has waited."),
+        };
 
         var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
             () => _journal.Client.EraseAsync(Ann, default, patient));

@@ -171,7 +171,7 @@ public sealed class AutomaticPurgeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static Task AwaitHealthAsync(RaftClient client, bool isOverdue) => Within.Eventually(
+    private static async Task AwaitHealthAsync(RaftClient client, bool isOverdue) => await Within.Eventually(
         isOverdue ? "the purge is overdue" : "no purge is overdue",
         () => client.StatusAsync(TimeSpan.FromSeconds(1)),
         status => status.HasQuorum && isOverdue == status.Servers

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.Dispatch;
@@ -13,6 +14,7 @@ namespace RaftAkka.Server.Archiving;
 /// server writes there, it also asks for the full backups that are due, and deletes what has expired. It
 /// keeps nothing that a listing does not tell, so the next leader continues the same schedule.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "An actor releases its fields in PostStop.")]
 internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders)
     : UntypedActor
 {

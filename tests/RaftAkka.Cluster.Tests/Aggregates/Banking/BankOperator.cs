@@ -43,7 +43,7 @@ internal sealed class BankOperator(BankJudge judge, BankWeather weather, Func<bo
         await RetryParkedAsync(messages);
     }
 
-    private static Task RetryParkedAsync(MessageClient messages) =>
+    private static Task<long> RetryParkedAsync(MessageClient messages) =>
         messages.RetryAllAsync(new() { State = MessageState.Parked });
 
     private static async Task BackUpOrRestoreAsync(SimulatedUser user) =>
