@@ -19,7 +19,8 @@ internal sealed class Bank : IBankNetwork, IBankServices
     public static readonly string[] Ids = ["ann", "bob", "cy", "di", Account.Picky];
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CalmDrain = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StormyDrain = TimeSpan.FromSeconds(4);
     private static readonly double[] SkewSeconds = [0, -0.1, 0.1, -60, -86_400, 86_400];
 
     private static readonly ReminderSettings Reminders =
@@ -141,7 +142,8 @@ internal sealed class Bank : IBankNetwork, IBankServices
 
             // The clocks of simulated servers can drift apart by any time, and take the due times along.
             faultsEnd ??= Now;
-            var (isLate, pending) = (Now - faultsEnd > DrainTimeout, Judge.Books.Pending);
+            var isLate = Now - faultsEnd > (_weather.IsStormy ? StormyDrain : CalmDrain);
+            var pending = Judge.Books.Pending;
             if (isLate && !_weather.IsStormy)
                 Judge.Require(BankJudge.IsOnTime, false, $"still pending: {string.Join(", ", pending)}");
             return isLate || (_customers.Busy == 0 && pending.IsEmpty);

@@ -130,8 +130,7 @@ internal sealed class BankJudge(Action<string, bool, string> require, Payloads p
         if (command is ChangeMessages change) OnMessagesChanged(change, reply, state);
         if (reply is MessagePending) Seen.Add("refused erase");
         else if (command is EraseWithRecipients erase) OnErase(IdOf(erase.Id));
-        if (command is not ClaimReminders || reply is RemindersClaimed { Positions.Count: > 0 })
-            CompareMessages(state);
+        if (command is not ClaimReminders && reply is not JournalRefusal) CompareMessages(state);
 
         if (count % 64 == 0 || erases < Books.Ledgers.Sum(one => one.Value.Erases)) CheckState(state);
     }
@@ -139,6 +138,7 @@ internal sealed class BankJudge(Action<string, bool, string> require, Payloads p
     /// <summary>Reads the whole state.</summary>
     public void CheckState(IStateReader state)
     {
+        CompareMessages(state);
         if (JournalInvariants.BrokenIn(state) is [var broken, ..]) require(KeepsInvariants, false, broken);
 
         using var pairs = state.Scan([], [0xF0]);
