@@ -63,19 +63,20 @@ internal sealed class ErasesPart(MessageCluster cluster)
             $"{wanted} are sent", () => _sent >= wanted || sending.IsCompleted, 5 * Patience);
     }
 
-    // Every other recipient is erased before, between or after its credits.
+    // Every other recipient is erased during its transfers. Its last one waits for that, and must be parked.
     private async Task PayAsync(int[] numbers)
     {
         var (to, isErased) = ($"to-{numbers[0]}", numbers[0] / TransfersPerRecipient % 2 == 0);
         await Task.WhenAll(numbers.Select(number => EnrollAsync($"from-{number}", _erased.Add()))
             .Append(EnrollAsync(to, isErased ? _erased.Add() : "somebody")));
-        await Task.WhenAll(numbers.Select(number => TransferAsync(number, to))
-            .Append(isErased ? EraseAsync(to, after: JitterAsync(100)) : Task.CompletedTask));
+        var erasing = isErased ? EraseAsync(to, after: JitterAsync(100)) : Task.CompletedTask;
+        await Task.WhenAll(numbers.Select(one =>
+            TransferAsync(one, to, after: one == numbers[^1] ? erasing : JitterAsync(50))));
     }
 
-    private async Task TransferAsync(int number, string to)
+    private async Task TransferAsync(int number, string to, Task after)
     {
-        await JitterAsync(50);
+        await after;
 
         // A third of the erases follow the answer, when the credit is surely on its way.
         var paying = RemitAsync();

@@ -62,6 +62,10 @@ internal sealed class MessageCluster : IDisposable
 
     public string DataOf(int copy) => Path.Combine(_setup.Folder, $"data-{copy}");
 
+    /// <summary>Counts the lines with a text in the logs of the running copies.</summary>
+    public int CountLogged(string text) =>
+        _copies.Running.Sum(process => process.Child.Out.AsSpan().Count(text));
+
     /// <summary>Runs a verb of <c>raftakka-journal</c>, and returns its output.</summary>
     public async Task<string> RunVerbAsync(params string[] words)
     {

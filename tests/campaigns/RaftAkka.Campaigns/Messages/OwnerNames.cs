@@ -49,7 +49,10 @@ internal sealed class OwnerNames
         if (new FileInfo(path).Length == 0) return "";
 
         using var file = File.Open(path, FileMode.Open, FileAccess.Read, Shared);
-        using var text = new StreamReader(file, Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
-        return text.ReadToEnd();
+        var bytes = new byte[file.Length];
+        file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+
+        // Most of a segment of the log is zeros.
+        return Encoding.Latin1.GetString(bytes, 0, bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1);
     }
 }

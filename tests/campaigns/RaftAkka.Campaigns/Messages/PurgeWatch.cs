@@ -10,9 +10,10 @@ namespace RaftAkka.Campaigns.Messages;
 internal sealed class PurgeWatch(MessageCluster cluster)
 {
     private const int Savers = 100;
+    private const string Purged = "has purged the erased data";
 
     private static readonly TimeSpan CallInterval = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly OwnerNames _kept = new();
@@ -46,9 +47,6 @@ internal sealed class PurgeWatch(MessageCluster cluster)
         await RequireEverywhereAsync(names, "the erased names before their purge");
         await AwaitPurgeAsync(names, "the last erased names");
         await RequireEverywhereAsync(_kept, "the other names after the purge");
-
-        // The purge may still run where the names are already gone.
-        await Task.Delay(SearchInterval);
     }
 
     // It shows that the search can read the files of each server and each view.
@@ -67,21 +65,28 @@ internal sealed class PurgeWatch(MessageCluster cluster)
             file.Path.StartsWith("views", StringComparison.Ordinal);
     }
 
+    // The names must be gone when the leader says so, and not only some time later.
     private async Task AwaitPurgeAsync(OwnerNames names, string what)
     {
         var began = DeployClock.Now;
-        while (await FindAsync(names) is [_, ..] files)
+        (int Purges, string Files)? lastFind = null;
+        while (DeployClock.Now - began < Patience)
         {
-            if (DeployClock.Now - began > Patience)
+            var purges = cluster.CountLogged(Purged);
+            if (await FindAsync(names) is [_, ..] files)
             {
-                _violations.Enqueue($"{what} are still in {string.Join(", ", files)}");
+                lastFind = (purges, string.Join(", ", files));
+            }
+            else if (lastFind is null || purges > lastFind.Value.Purges)
+            {
+                MessageCluster.Say($"no file has {what} after {(DeployClock.Now - began).TotalSeconds:0} s");
                 return;
             }
 
             await Task.Delay(SearchInterval);
         }
 
-        MessageCluster.Say($"no file has {what} after {(DeployClock.Now - began).TotalSeconds:0} s");
+        _violations.Enqueue($"no purge has ended since {what} were in {lastFind?.Files}");
     }
 
     private Task<List<(int Copy, string Path)>> FindAsync(OwnerNames names) => Task.Run(() =>
