@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
+using RaftAkka.Typed.Shapes;
 using RaftAkka.Views.Translating;
 
 namespace RaftAkka.Views.Following;
@@ -16,9 +17,6 @@ namespace RaftAkka.Views.Following;
 internal sealed class UtcTimes : IDisposable
 {
     private static readonly ConditionalWeakTable<ITypeBase, Member[]> Members = [];
-
-    private static readonly MethodInfo Clone =
-        typeof(object).GetMethod(nameof(MemberwiseClone), BindingFlags.Instance | BindingFlags.NonPublic)!;
 
     private readonly DbContext _rows;
     private readonly List<(EntityEntry Entry, Member[] Members)> _tracked = [];
@@ -73,6 +71,9 @@ internal sealed class UtcTimes : IDisposable
 
         public void ConvertIn(EntityEntry row)
         {
+            // EF Core forbids a change of a stored row's key. Its column's converter still stores UTC.
+            if (property is IProperty column && column.IsKey() && row.State != EntityState.Added) return;
+
             if (!_isShadow)
             {
                 if (Converted(Get(row.Entity)) is { } value) Set(row.Entity, value);
@@ -124,7 +125,7 @@ internal sealed class UtcTimes : IDisposable
                 if (part.Converted(part.Get(owner)) is not { } value) continue;
 
                 // Other code may share an immutable value, as it shares a constant.
-                if (part._field is { IsInitOnly: true }) owner = Clone.Invoke(owner, null)!;
+                if (part._field is { IsInitOnly: true }) owner = Types.ShallowCopy(owner);
                 part.Set(changed = owner, value);
             }
 

@@ -101,6 +101,7 @@ internal sealed class QueryReader(SqliteDataReader inner, StatementWatch watch) 
     private async Task<bool> RunAsync(Func<bool> step, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
+        if (token.CanBeCanceled) watch.Token = token;
         if (watch.NeedsPermit) await watch.WaitForPermitAsync(token).ConfigureAwait(false);
         return watch.Run(step, isAsync: true);
     }
