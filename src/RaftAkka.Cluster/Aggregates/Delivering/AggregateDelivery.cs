@@ -61,10 +61,10 @@ internal sealed class AggregateDelivery(
             else NotifySender(ordered);
         }
 
-        // Invitations take at most half of a claim.
-        _pacedClaimMax = claimed.Count >= _pacedClaimMax / 2
-            ? Math.Min(_pacedClaimMax + PacedClaimGrowth, base.NextClaimMax)
-            : PacedClaimMin;
+        // Invitations take at most half of a claim, so a full one without paced messages has other types.
+        _pacedClaimMax = claimed.Count < _pacedClaimMax / 2 ? PacedClaimMin
+            : claimed.Count >= _pacedClaimMax && paced is [] ? base.NextClaimMax
+            : Math.Min(_pacedClaimMax + PacedClaimGrowth, base.NextClaimMax);
 
         // A fan-out waits in its lane before any recipient is loaded. A single message may not have to wait.
         var edits = paced.ConvertAll(
