@@ -61,7 +61,7 @@ public sealed partial class KeyValueClient
 
     /// <summary>
     /// Sets how much history the store keeps, and how large it may get. Applies to all servers. With TLS, the client needs the role
-    /// <c>admin</c>.
+    /// <c>admin</c>, and <c>read</c> unless you set all settings. Concurrent changes can undo each other.
     /// </summary>
     /// <param name="settings">The settings to change. Those that you have not set keep their values.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>

@@ -58,7 +58,8 @@ internal static class EraseVerbs
                 console.Out.WriteLine(
                     run.IsJson ? JsonSerializer.Serialize(new { persistenceId = id, erased })
                     : erased ? $"Erased '{MessageText.Line(id)}'. Its bytes leave with the next purge."
-                    : $"Nothing is left of the id '{MessageText.Line(id)}'.");
+                    : $"The id '{MessageText.Line(id)}' was erased before. Any later messages to it stay: "
+                        + "see 'messages list'.");
                 return ExitCode.Done;
             });
     }

@@ -39,23 +39,15 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         return status with { Keys = [.. keys] };
     }
 
-    /// <summary>All hashes, also of the aggregates' keys that an unfinished erase has yet to hash.</summary>
+    /// <summary>All hashes, also of the keys that an unfinished erase has yet to hash.</summary>
     public static IEnumerable<KeyHash> ReadAll(IStateReader view)
     {
         var clocks = ExpiryClocks.Read(view);
-        foreach (var unhashed in UnhashedKeys.ReadAll(view).Prepend(null))
-        {
-            var owner = unhashed?.Owner ?? Owner;
-            using var rows = view.Scan(DecisionKeys.Key(owner), DecisionKeys.Key(owner + 1));
-            while (rows.MoveNext())
-            {
-                var (key, record) = (rows.Key.ToArray(), KeyRecord.Decode(rows.Value));
-                var isRefused = OutcomeOf(view, key, record, clocks.NowFor(key)) is [RefusalMark, ..];
-                yield return unhashed is null
-                    ? new(key[DecisionKeys.HeadBytes..], record.Expiry, isRefused)
-                    : new(NameOf(unhashed.IdHash, key), unhashed.ExpiryOf(record), isRefused);
-            }
-        }
+        foreach (var (key, record, outcome) in Rows(view, RangeOf(Owner), clocks))
+            yield return new(key[DecisionKeys.HeadBytes..], record.Expiry, outcome is [RefusalMark, ..]);
+
+        foreach (var keys in UnhashedKeys.ReadAll(view))
+            foreach (var row in RowsLeftOf(keys, view, clocks)) yield return HashOf(keys, row);
     }
 
     public void Add(KeyHash hash)
@@ -132,6 +124,34 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
     private static byte[] OutcomeOf(IStateReader view, ReadOnlySpan<byte> key, KeyRecord record, long now) =>
         record.IsPermanent ? [] : record.FindOutcome(view, key, now) ?? [];
 
+    private static KeyHash HashOf(UnhashedKeys keys, KeyRow row) =>
+        new(NameOf(keys.IdHash, row.Key), keys.ExpiryOf(row.Record), row.Outcome is [RefusalMark, ..]);
+
+    private static (byte[] From, byte[] Before) RangeOf(long owner) =>
+        (DecisionKeys.Key(owner), DecisionKeys.Key(owner + 1));
+
+    // The aggregate's keys come first, and then those that an entity has left.
+    private static IEnumerable<KeyRow> RowsLeftOf(UnhashedKeys keys, IStateReader view, ExpiryClocks clocks)
+    {
+        var ofEntity = CommandIdTable.RangeOf(keys.Owner);
+        (byte[] From, byte[] Before)[] ranges = keys.From[0] == ofEntity.From[0]
+            ? [(keys.From, ofEntity.Before)]
+            : [(keys.From, RangeOf(keys.Owner).Before), ofEntity];
+        return ranges.SelectMany(range => Rows(view, range, clocks));
+    }
+
+    private static IEnumerable<KeyRow> Rows(
+        IStateReader view, (byte[] From, byte[] Before) range, ExpiryClocks clocks)
+    {
+        using var rows = view.Scan(range.From, range.Before);
+        while (rows.MoveNext())
+        {
+            var key = rows.Key.ToArray();
+            var record = rows.Value.IsEmpty ? KeyRecord.OfEntity : KeyRecord.Decode(rows.Value);
+            yield return new(key, record, OutcomeOf(view, key, record, clocks.NowFor(key)));
+        }
+    }
+
     private bool Keep(UnhashedKeys? rest)
     {
         if (rest is null) return false;
@@ -141,27 +161,20 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         return true;
     }
 
-    // The aggregate's keys come first, and then those that an entity has left. Returns the rest, if any.
+    // Returns the rest, if any.
     private UnhashedKeys? HashSome(UnhashedKeys keys)
     {
-        var (ofEntity, count) = (CommandIdTable.RangeOf(keys.Owner), 0);
-        (byte[] From, byte[] Before)[] ranges = keys.From[0] == ofEntity.From[0]
-            ? [(keys.From, ofEntity.Before)]
-            : [(keys.From, DecisionKeys.Key(keys.Owner + 1)), ofEntity];
-        foreach (var (from, before) in ranges)
+        var count = 0;
+        foreach (var row in RowsLeftOf(keys, state, outcomes.Clocks))
         {
-            using var rows = state.Scan(from, before);
-            while (rows.MoveNext())
-            {
-                if (count >= JournalLimits.DeleteKeysMax) return keys with { From = rows.Key.ToArray() };
+            if (count >= JournalLimits.DeleteKeysMax) return keys with { From = row.Key };
 
-                var record = rows.Value.IsEmpty ? KeyRecord.OfEntity : KeyRecord.Decode(rows.Value);
-                var outcome = OutcomeOf(state, rows.Key, record, outcomes.Clocks.NowFor(rows.Key));
-                Add(new(NameOf(keys.IdHash, rows.Key), keys.ExpiryOf(record), outcome is [RefusalMark, ..]));
-                count += 3 + (outcome.Length / BytesPerKey);
-            }
+            Add(HashOf(keys, row));
+            count += 3 + (row.Outcome.Length / BytesPerKey);
         }
 
         return null;
     }
+
+    private sealed record KeyRow(byte[] Key, KeyRecord Record, byte[] Outcome);
 }

@@ -38,6 +38,7 @@ internal static class EraseRecipients
             var text = Encoding.UTF8.GetString(id);
             var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
             var exists = status.Highest > 0 || status.Revision > 0 || status.HasOnlySnapshots;
+            if (status.Revision > 0 && options.Named is null) throw EraseRefusals.OfUnknownClass(id);
             if (exists && options.Named is null)
                 foreach (var entity in EntityRecipient.CandidatesFor(text))
                     await RequireNoRemindersAsync(client, id, $"{entity}", token).ConfigureAwait(false);
@@ -53,7 +54,7 @@ internal static class EraseRecipients
     private static bool IsShortEnough(string recipient) =>
         Encoding.UTF8.GetByteCount(recipient) <= JournalLimits.ReminderNameBytesMax;
 
-    // The id's own reminders go with it, whoever gets them.
+    // The id's own reminders go with it, for any recipient.
     private static async Task RequireNoRemindersAsync(
         JournalClient client, byte[] id, string entity, CancellationToken token)
     {

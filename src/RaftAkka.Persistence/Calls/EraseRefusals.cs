@@ -28,7 +28,8 @@ internal static class EraseRefusals
         return Refuse(
             id,
             $"the message '{MessageText.Line(key)}' to '{MessageText.Line(recipient)}' {state}. {cure} "
-            + $"`{force}` drops all messages to the id, and loses their effect for good.");
+            + $"`{force}` drops all messages to the id, and loses their effect for good. Repeat any "
+            + "--recipient with it.");
     }
 
     public static CommandNotAppliedException OfUnnamedRecipient(byte[] id, string entity) => Refuse(
@@ -36,6 +37,12 @@ internal static class EraseRefusals
         $"'{MessageText.Line(entity)}' has reminders, which could store the data again if that entity has "
         + "this id. Name the id's own entity or actor: pass its Recipient to EraseAsync, or --recipient "
         + "TYPE/ID to the tool.");
+
+    public static CommandNotAppliedException OfUnknownClass(byte[] id) => Refuse(
+        id,
+        "it is an aggregate whose class the catalog does not list, so its messages and reminders would stay. "
+        + "Erase it with its IAggregateClient, or pass its Recipient to EraseAsync, or --recipient CLASS/ID "
+        + "to the tool.");
 
     public static CommandNotAppliedException OfLimitedRole(byte[] id) => Refuse(
         id,

@@ -206,6 +206,24 @@ public sealed class ConditionalEraseTests : IDisposable
     }
 
     [Fact]
+    public async Task An_aggregate_that_the_catalog_lacks_needs_its_recipient()
+    {
+        using var fields = new Packer();
+        new StoredDecision(Command(), Events: default, Edits: default, Trace: default).WriteTo(fields);
+        var write = new StoreDecisions(Name("x-1"), Revision: 0, Highest: 0, fields.ToArray())
+        {
+            Retention = TimeSpan.TicksPerDay,
+        };
+        _journal.Apply(write);
+
+        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => _journal.Client.EraseAsync(write.Id.ToArray(), default));
+
+        Assert.Contains("--recipient CLASS/ID", refusal.Message);
+        Assert.Equal(0, MarkOf("x-1").Offset);
+    }
+
+    [Fact]
     public async Task A_repetition_counts_an_erase_of_release_0_8_once()
     {
         Decide("ann");

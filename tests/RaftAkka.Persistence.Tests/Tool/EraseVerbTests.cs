@@ -27,7 +27,9 @@ public sealed class EraseVerbTests : Copying.Moving
             ["""{"persistenceId":"user-42","erased":true}"""],
             await tool.LinesAsync("erase", "user-42", "--recipient", "users/42", "--json"));
         Assert.Empty(await tool.LinesAsync("reminders"));
-        Assert.Equal(["Nothing is left of the id 'user-42'."], await tool.LinesAsync("erase", "user-42"));
+        Assert.Equal(
+            ["The id 'user-42' was erased before. Any later messages to it stay: see 'messages list'."],
+            await tool.LinesAsync("erase", "user-42"));
     }
 
     [Fact]
