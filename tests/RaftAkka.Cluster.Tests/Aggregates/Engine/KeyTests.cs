@@ -166,7 +166,7 @@ public sealed class KeyTests : CartTest
         foreach (var keys in Enumerable.Range(0, 3100).Chunk(1000))
             End(Task.WhenAll(keys.Select(key => Send(new AddAll([]), $"{key}"))));
 
-        End(Journal.Client.EraseAsync("cart-ann"u8.ToArray(), default));
+        End(Journal.Client.EraseAsync("cart-ann"u8.ToArray(), default, new() { Aggregate = "cart/ann" }));
 
         Assert.Equal("#$Y", Journal.KindsOfKeys());
         Assert.Equal(1, End(Send(new Add("tea"), "0")));

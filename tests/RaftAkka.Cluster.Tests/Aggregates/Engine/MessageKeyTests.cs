@@ -240,7 +240,7 @@ public sealed class MessageKeyTests : CartTest
 
     private void Adopt() => Journal.Apply(new AdoptCatalog());
 
-    private void EraseAnn() => End(Journal.Client.EraseAsync(Ann, default));
+    private void EraseAnn() => End(Journal.Client.EraseAsync(Ann, default, new() { Aggregate = "cart/ann" }));
 
     // The log's time only moves with writes.
     private void PassADay()
