@@ -191,7 +191,7 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// The time within which a journal removes erased data from the files of all servers and views. Its
-    /// leader begins the purge after half that time. Zero turns the automatic purge off. Default 7 days.
+    /// leader begins the purge after half that time. Zero turns the automatic purge off. Default 168 h.
     /// </summary>
     public TimeSpan PurgeWithin { get; init; } = TimeSpan.FromDays(7);
 
