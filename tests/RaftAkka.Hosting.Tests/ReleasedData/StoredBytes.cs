@@ -106,7 +106,9 @@ internal sealed class StoredBytes
         .Select(file => JsonElement.Parse(File.ReadLines(file).First()).GetProperty("version").GetInt32());
 
     // A view's version only enters the hash in the file's name, and a file of another version is not opened.
-    public IEnumerable<int> ViewFiles => Files("*.db").Select(_ => 1);
+    // A view's folder lists the hash of each part of its layout. This is that of the format's number, 2.
+    public IEnumerable<int> ViewFiles => Files("*.db").Select(_ => Files("last-build")
+        .Any(file => File.ReadAllText(file).Contains("d4735e3a265e16ee", StringComparison.Ordinal)) ? 2 : 1);
 
     public IEnumerable<int> Envelopes => TypedCommands.Select(command => (int)command[1]);
 

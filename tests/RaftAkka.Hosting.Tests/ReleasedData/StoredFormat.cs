@@ -22,6 +22,7 @@ internal sealed record StoredFormat(
     private const string Decisions = "4fad736b/journal-decisions";
     private const string Headers = "513d23fc/journal-headers";
     private const string Catalog = $"{FormatSamples.ThisBuild}/journal-catalog";
+    private const string CollatedViews = $"{FormatSamples.ThisBuild}/journal-views";
     private const string Typed = "70fefb1/typed";
     private const string Etcd = "0fb5db39/etcd";
     private const string EtcdUsers = "d949f0fb/etcd-users";
@@ -60,7 +61,7 @@ internal sealed record StoredFormat(
             "export of a journal", ["ExportFile"], bytes => bytes.Exports,
             Shop, CommandIds, Decisions, Headers, Catalog),
         new("piece of a log", ["LogPiece"], bytes => bytes.Pieces, "460a43d6/target"),
-        new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views),
+        new("file of a view", ["ViewContexts`1"], bytes => bytes.ViewFiles, Views, CollatedViews),
         new("typed envelope", ["Envelope"], bytes => bytes.Envelopes, Typed),
         new("typed values", [], bytes => bytes.TypedValues, Typed, "0fb5db39/typed-fields"),
         new("strict mark of a typed value", [], bytes => bytes.StrictMarks, "16e8e4ab/typed-fields"),

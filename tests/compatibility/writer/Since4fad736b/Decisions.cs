@@ -35,7 +35,7 @@ internal static class Decisions
         CommandKey[] keys =
             [.. Places.SelectMany(place => new CommandKey[] { new(place), new($"no {place}") })];
         var status = await journal.QueryAsync(new ReadOutcomes(Id, keys), default);
-        var pending = await journal.QueryAsync(new ReadMessages("wallet/"u8.ToArray(), 10), default);
+        var pending = await journal.ListRemindersAsync("wallet/"u8.ToArray(), 10, default).ToListAsync();
         return new ClientView
         {
             ["aggregate"] = [$"revision {status.Revision}, with {status.Highest} events"],

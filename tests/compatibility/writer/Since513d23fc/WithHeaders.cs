@@ -33,7 +33,7 @@ internal static class WithHeaders
     {
         var journal = new JournalClient(cluster.Client);
         var page = await journal.QueryAsync(new ReadPage(Source.Id, Id, 0, long.MaxValue), default);
-        var pending = await journal.QueryAsync(new ReadMessages("wallet/"u8.ToArray(), 10), default);
+        var pending = await journal.ListRemindersAsync("wallet/"u8.ToArray(), 10, default).ToListAsync();
         return new ClientView
         {
             ["events"] =
