@@ -99,7 +99,9 @@ internal sealed class Lane(Pace pace)
         if (!isInvited && (Waiting > 0 || Active >= Pace.Concurrent)) return false;
 
         var hasSlot = TryTakeSlot(ref _nextBeginning, time, Pace.Tolerance);
-        if (!hasSlot || !isInvited) _nextInvitation = _nextBeginning;
+        if (hasSlot && isInvited) return true;
+
+        _nextInvitation = _nextBeginning;
         SetClaimTime(time);
         return hasSlot;
     }
