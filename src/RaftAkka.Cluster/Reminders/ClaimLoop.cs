@@ -46,9 +46,6 @@ internal abstract class ClaimLoop(
 
     protected ILoggingAdapter Log => log;
 
-    /// <summary>The most reminders that the next claim takes, whatever the rate.</summary>
-    protected virtual int NextClaimMax => ClaimMax;
-
     private long MonotonicTicks => store.Clock.GetElapsedTime(0).Ticks;
 
     /// <summary>Delivers until the token is canceled. It never fails.</summary>
@@ -88,6 +85,9 @@ internal abstract class ClaimLoop(
 
     /// <summary>Runs at the start, and after each failure.</summary>
     protected virtual Task BeginAsync(CancellationToken token) => Task.CompletedTask;
+
+    /// <summary>The least time from the start of this claim to the next one.</summary>
+    protected virtual TimeSpan PauseAfter(RemindersClaimed claim) => TimeSpan.Zero;
 
     /// <summary>Whether the next claim must wait. It never runs beside <see cref="SendAsync"/>.</summary>
     protected abstract Task<bool> IsPausedAsync(CancellationToken token);
@@ -163,6 +163,7 @@ internal abstract class ClaimLoop(
             // A claim of large messages is full with a few, and a backlog of those must still reach the rate.
             var hasBacklog = sent > 0 && first <= Math.Min(store.Now.UtcTicks, claim.LeaderTime);
             pause = Math.Max(sent * TimeSpan.TicksPerSecond / settings.MaxRate, hasBacklog ? 0 : PauseMin);
+            pause = Math.Max(pause, PauseAfter(claim).Ticks);
         }
 
         await PauseAsync(start + pause - MonotonicTicks, token).ConfigureAwait(false);
@@ -188,7 +189,7 @@ internal abstract class ClaimLoop(
         await _claiming.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var countMax = Math.Clamp(settings.MaxRate / 10, 1, NextClaimMax);
+            var countMax = Math.Clamp(settings.MaxRate / 10, 1, ClaimMax);
             var claim = await store.ClaimAsync(QueueBytes, countMax, token).ConfigureAwait(false);
             return (claim, claim.Positions is [] ? 0 : await SendAsync(claim, token).ConfigureAwait(false));
         }

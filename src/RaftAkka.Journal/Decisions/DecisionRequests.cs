@@ -20,6 +20,11 @@ internal record StoreDecisions(
     /// </summary>
     public long Floor { get; init; }
 
+    /// <summary>Whether it may put messages into lanes, which needs that level too.</summary>
+    public bool HasLanes { get; init; }
+
+    public bool NeedsLevelOfCatalog => Floor > 0 || HasLanes;
+
     /// <summary>The number before its first event.</summary>
     public long Follows => Math.Max(Highest, Floor);
 }

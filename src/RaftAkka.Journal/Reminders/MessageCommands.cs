@@ -27,6 +27,17 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         return new(Found: MessageEdit.ReadAll(change.Edits.Span).Count(edit => TryApply(edit, time)));
     }
 
+    /// <summary>Stores a new message in its lane, unless an earlier one of its sender is pending.</summary>
+    public bool TryAddInLane(StoredReminder message, long writer, Pace pace, long leaderTime)
+    {
+        if (FindOldestOf(message) is not null) return false;
+
+        var lane = OpenLane(message, pace, new QueueTime(OfNode: message.Due, leaderTime)).Pace.Name;
+        var waiting = Waiting(message, MessageStatus.None, lane);
+        table.Put(old: null, message with { Status = waiting, Next = Never }, writer);
+        return true;
+    }
+
     /// <summary>Takes the next message from a lane for a claim, if its pace allows that.</summary>
     /// <param name="queue">The open queue.</param>
     /// <param name="lane">One of its lanes.</param>
@@ -130,7 +141,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
             || FindOldestOf(row.Reminder)?.Reminder.Key != row.Reminder.Key)
             return false;
 
-        Enqueue(row, status, OpenLane(row, pace, time).Pace.Name);
+        Enqueue(row, status, OpenLane(row.Reminder, pace, time).Pace.Name);
         return true;
     }
 
@@ -143,7 +154,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         if (edit.Pace is { } pace)
         {
             var isInvited = status.Step == LaneStep.Invited && status.Lane == pace.Name;
-            if (!OpenLane(row, pace, time).TryBegin(isInvited, time))
+            if (!OpenLane(row.Reminder, pace, time).TryBegin(isInvited, time))
             {
                 Enqueue(row, isInvited ? status : status.Released(), pace.Name);
                 return false;
@@ -190,11 +201,14 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
             Put(row, status.Released() with { SettledClaims = row.Reminder.Attempts }, row.Reminder.Due);
     }
 
+    private void Enqueue(ReminderRow row, MessageStatus status, string lane) =>
+        Put(row, Waiting(row.Reminder, status, lane), Never);
+
     // A message that has had its turn keeps it.
-    private void Enqueue(ReminderRow row, MessageStatus status, string lane)
+    private MessageStatus Waiting(StoredReminder message, MessageStatus status, string lane)
     {
-        var turn = status.Turn > 0 ? status.Turn : table.Open(row.Reminder.Queue).LastSerial + 1;
-        Put(row, status with { Step = LaneStep.Waiting, Lane = lane, Turn = turn }, Never);
+        var turn = status.Turn > 0 ? status.Turn : table.Open(message.Queue).LastSerial + 1;
+        return status with { Step = LaneStep.Waiting, Lane = lane, Turn = turn };
     }
 
     private void Hold(ReminderRow row, MessageStatus status, QueueTime time, long delay)
@@ -210,9 +224,9 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         row.Writer);
 
     // The latest release to ask sets the pace.
-    private Lane OpenLane(ReminderRow row, Pace pace, QueueTime time)
+    private Lane OpenLane(StoredReminder message, Pace pace, QueueTime time)
     {
-        var queue = table.Open(row.Reminder.Queue);
+        var queue = table.Open(message.Queue);
         queue.Lanes.RemoveAll(other => other.Pace.Name != pace.Name && other.IsIdle(time));
         if (queue.FindLane(pace.Name) is not { } lane) queue.Lanes.Add(lane = Lane.Open(pace, time));
         lane.Pace = pace;

@@ -208,7 +208,11 @@ internal sealed class ReminderCommands(
         // A delay ends by the clocks of both the sender and the leader, because either may be behind.
         var wanted = edit.Reminder;
         var start = edit.Delay == 0 ? wanted.Due : Math.Max(wanted.Due, now + edit.Delay);
-        table.Put(old, DueAt(wanted, start), writer);
+        var reminder = DueAt(wanted, start);
+        if (old is null && edit.Pace is { } pace && messages.TryAddInLane(reminder, writer, pace, now))
+            return;
+
+        table.Put(old, reminder, writer);
     }
 
     // The next time follows the last claim, so the times that passed in an outage are skipped. The identity

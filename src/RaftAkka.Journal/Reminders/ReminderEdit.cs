@@ -24,6 +24,9 @@ internal enum ReminderAction
 
     /// <summary>As <see cref="ScheduleKnown"/>, but it leaves a reminder with that name alone.</summary>
     ScheduleKnownUnlessExists = 6,
+
+    /// <summary>As <see cref="ScheduleKnown"/>, for a paced message. Only decisions have it.</summary>
+    ScheduleInLane = 7,
 }
 
 /// <summary>One change of a reminder. A command applies all of its edits in their order, or none.</summary>
@@ -34,24 +37,29 @@ internal enum ReminderAction
 internal sealed record ReminderEdit(
     ReminderAction Action, StoredReminder Reminder, long Delay = 0, long Limit = long.MaxValue)
 {
-    public bool Schedules =>
-        Action is ReminderAction.Schedule or ReminderAction.ScheduleKnown || KeepsExisting;
+    /// <summary>The limit of a <see cref="ReminderAction.ScheduleInLane"/>; otherwise null.</summary>
+    public Pace? Pace { get; init; }
+
+    public bool Schedules => Action is ReminderAction.Schedule || AddsQueue || KeepsExisting;
 
     public bool KeepsExisting =>
         Action is ReminderAction.ScheduleUnlessExists or ReminderAction.ScheduleKnownUnlessExists;
 
     /// <summary>Whether its sender has the recipient, so that it may add the queue.</summary>
-    public bool AddsQueue =>
-        Action is ReminderAction.ScheduleKnown or ReminderAction.ScheduleKnownUnlessExists;
+    public bool AddsQueue => Action
+        is ReminderAction.ScheduleKnown or ReminderAction.ScheduleKnownUnlessExists
+        or ReminderAction.ScheduleInLane;
 
     public static byte[] Encode(IEnumerable<ReminderEdit> edits)
     {
         using var fields = new Packer();
-        foreach (var (action, reminder, delay, limit) in edits)
+        foreach (var edit in edits)
         {
+            var (action, reminder, delay, limit) = edit;
             var keepsAll = !reminder.NeedsLevelOfCatalog || action == ReminderAction.Import;
             (keepsAll ? reminder : reminder with { Status = null, Identity = null })
                 .WriteTo(fields.Number((long)action).Number(delay).Number(limit));
+            edit.Pace?.WriteTo(fields);
         }
 
         return fields.ToArray();
@@ -63,7 +71,7 @@ internal sealed record ReminderEdit(
         var all = new List<ReminderEdit>();
         for (var fields = new Unpacker(edits); fields.HasMore;)
         {
-            var action = (ReminderAction)fields.Number((long)ReminderAction.ScheduleKnownUnlessExists);
+            var action = (ReminderAction)fields.Number((long)ReminderAction.ScheduleInLane);
             if (all.Count == JournalLimits.ReminderEditsMax)
                 throw new InvalidDataException($"a command changes at most {all.Count} reminders");
 
@@ -72,7 +80,8 @@ internal sealed record ReminderEdit(
             if (reminder.Status?.IsImportable(reminder.Next) == false)
                 throw new InvalidDataException("an imported message has an invalid status");
 
-            all.Add(new ReminderEdit(action, reminder, delay, limit));
+            var pace = action == ReminderAction.ScheduleInLane ? Pace.Read(ref fields) : null;
+            all.Add(new ReminderEdit(action, reminder, delay, limit) { Pace = pace });
             if (action is ReminderAction.Cancel or ReminderAction.Acknowledge) continue;
 
             // Lists and exports read the serializer's id and the manifest.

@@ -142,7 +142,7 @@ internal static class CommandCheck
         var edits = ReminderEdit.ReadAll(bytes);
         foreach (var edit in edits)
             if ((edit.Action == ReminderAction.Import) != (command is ImportReminders)
-                || (edit.KeepsExisting && level < 2)
+                || (edit.KeepsExisting && level < 2) || edit.Pace is not null
                 || (edit.Reminder.NeedsLevelOfCatalog && level < RequestFrame.LevelOfCatalog))
                 throw new InvalidDataException($"the action {edit.Action} does not fit the request");
         return edits.Count;

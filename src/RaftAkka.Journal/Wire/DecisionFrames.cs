@@ -70,7 +70,7 @@ internal static class DecisionFrames
             if (decision.Cause is DecidedCommand command && keys?.Add(command.Key) == false)
                 throw new InvalidDataException("two decisions of a write have the same key");
             last = CheckEvents(decision.Events.Span, last);
-            edits += CheckEdits(decision.Edits.Span);
+            edits += CheckEdits(decision.Edits.Span, write.NeedsLevelOfCatalog);
         }
 
         if (last - write.Follows > JournalLimits.WriteEventsMax || edits > JournalLimits.ReminderEditsMax)
@@ -82,7 +82,7 @@ internal static class DecisionFrames
     public static RequestFrame FrameOf(StoreDecisions write) =>
         new(FrameKind.StoreDecisions, Source.Id, write.Id)
         {
-            Level = write.Floor > 0 ? RequestFrame.LevelOfCatalog
+            Level = write.NeedsLevelOfCatalog ? RequestFrame.LevelOfCatalog
                 : write is StoreDecisionsWithHeaders ? RequestFrame.LevelOfHeaders : default,
             N1 = write.Revision,
             N2 = write.Highest,
@@ -104,6 +104,7 @@ internal static class DecisionFrames
             KnownOffset = frame.N3,
             Retention = frame.N4,
             Floor = frame.Level == RequestFrame.LevelOfCatalog ? frame.N5 : 0,
+            HasLanes = frame is { Level: RequestFrame.LevelOfCatalog, N5: 0 },
         };
 
     private static long CheckEvents(ReadOnlySpan<byte> bytes, long last)
@@ -121,12 +122,14 @@ internal static class DecisionFrames
         return last;
     }
 
-    private static int CheckEdits(ReadOnlySpan<byte> bytes)
+    private static int CheckEdits(ReadOnlySpan<byte> bytes, bool mayHaveLanes)
     {
         var edits = ReminderEdit.ReadAll(bytes);
-        return edits.Find(edit => !edit.Schedules && edit.Action != ReminderAction.Cancel) is { } other
-            ? throw new InvalidDataException($"the action {other.Action} does not fit the request")
-            : edits.Count;
+        foreach (var edit in edits)
+            if ((!edit.Schedules && edit.Action != ReminderAction.Cancel)
+                || (edit.Pace is not null && !mayHaveLanes))
+                throw new InvalidDataException($"the action {edit.Action} does not fit the request");
+        return edits.Count;
     }
 
     private static byte[] EncodeKeys(IReadOnlyList<CommandKey> keys)

@@ -61,6 +61,7 @@ internal sealed class DecisionBatch(CommittedState before)
             KnownOffset = before.KnownOffset,
             Retention = retention.Ticks,
             Floor = before.Numbering.Floor > before.Highest ? before.Numbering.Floor : 0,
+            HasLanes = _all.Exists(static one => one.Proposal.HasLanes),
         };
         if (_repeated is not null) write = new StoreLargeDecision(write, _repeated);
         else if (_hasHeaders) write = new StoreDecisionsWithHeaders(write);

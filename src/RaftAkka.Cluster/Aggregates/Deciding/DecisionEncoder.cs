@@ -23,6 +23,9 @@ internal record Proposal(Outcome Outcome, CommittedState After)
 
     public IReadOnlyList<ReminderChange> Changes { get; init; } = [];
 
+    /// <summary>Whether it puts messages into lanes, which needs feature level 7.</summary>
+    public bool HasLanes { get; init; }
+
     /// <summary>The aggregate's recipient, if the handler erases it; otherwise null.</summary>
     public string? Erases { get; init; }
 }
@@ -41,6 +44,9 @@ internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After
 internal readonly struct DecisionEncoder(
     string id, Aggregate aggregate, DateTimeOffset handlerTime, EngineServices services)
 {
+    // Each message then names its lane, which must not make a decision too large.
+    private const int LanesBytesMax = JournalLimits.WriteBytesMax / 2;
+
     private readonly string _persistenceId = services.Type.PersistenceIdOf(id);
 
     public Proposal Encode(Work work, List<Step> steps, CommittedState before, ActivityContext trace)
@@ -67,16 +73,19 @@ internal readonly struct DecisionEncoder(
         var outcome = OutcomeOf(work, (Step?)plan.Refusal ?? plan.Answer, after);
         var isTraced = changes.Count > 0 && trace.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
         var edits = EncodeChanges(work, changes, headers, out var headerBytes);
+        var inLanes = encoded.Length + edits.Length < LanesBytesMax ? WithLanes(edits, changes) : null;
         headerBytes += events.Count * EventContent.BytesAddedBy(headers);
-        var decision =
-            new StoredDecision(work.CauseWith(outcome), encoded, edits, isTraced ? Spans.Encode(trace) : []);
-        var bytes = BytesOf(work, decision, headerBytes);
-        if (headerBytes == 0) return new Proposal(outcome, after) { Bytes = bytes, Changes = changes };
+        var decision = new StoredDecision(
+            work.CauseWith(outcome), encoded, inLanes ?? edits, isTraced ? Spans.Encode(trace) : []);
+        var (bytes, hasLanes) = (BytesOf(work, decision, headerBytes), inLanes is not null);
+        if (headerBytes == 0)
+            return new Proposal(outcome, after) { Bytes = bytes, Changes = changes, HasLanes = hasLanes };
 
         return new ProposalWithHeaders(outcome, after)
         {
             Bytes = bytes,
             Changes = changes,
+            HasLanes = hasLanes,
             Repeated = bytes.Length > JournalLimits.WriteBytesMax ? headers.ToArray() : null,
         };
     }
@@ -140,6 +149,29 @@ internal readonly struct DecisionEncoder(
         return edits;
     }
 
+    // Claims would otherwise move each paced message into its lane, and hold up other messages and writes.
+    private byte[]? WithLanes(byte[] encoded, List<ReminderChange> changes)
+    {
+        if (changes is [] || !services.Instance.HasLanes) return null;
+
+        var paces = changes.ConvertAll(PaceOf);
+        if (paces.TrueForAll(pace => pace is null)) return null;
+
+        return ReminderEdit.Encode(ReminderEdit.ReadAll(encoded).Zip(paces, (edit, pace) =>
+            pace is not null && edit.AddsQueue
+                ? edit with { Action = ReminderAction.ScheduleInLane, Pace = pace }
+                : edit));
+    }
+
+    private Pace? PaceOf(ReminderChange change) =>
+        change.Message is { } message && MessageKeys.IsMessage(change.Key)
+        && TypeOf(change.Target) is { } recipient
+            ? services.Instance.PaceOf(recipient, message.GetType())
+            : null;
+
+    private AggregateType? TypeOf(StoredReminder reminder) =>
+        services.Instance.Types.Values.FirstOrDefault(type => reminder.Queue == $"{type.Options.Region}/");
+
     // Only aggregates pass headers on, and other recipients may run where nobody can read them.
     private byte[] AddHeaders(byte[] encoded, ReadOnlySpan<byte> headers)
     {
@@ -147,9 +179,7 @@ internal readonly struct DecisionEncoder(
         for (var at = 0; at < edits.Count; at++)
         {
             var reminder = edits[at].Reminder;
-            if (!edits[at].Schedules
-                || !services.Instance.Types.Values.Any(type => reminder.Queue == $"{type.Options.Region}/"))
-                continue;
+            if (!edits[at].Schedules || TypeOf(reminder) is null) continue;
 
             var message = MessageHeaders.Join(headers, reminder.Message);
             if (message.Length > JournalLimits.ReminderBytesMax)

@@ -49,6 +49,15 @@ internal sealed record InstanceServices(
 
     /// <summary>Null if the application gives its commands no headers.</summary>
     public HeaderSource? Headers { get; init; }
+
+    /// <summary>Whether the journal has taken a report about messages, which needs feature level 7.</summary>
+    public bool HasLanes { get; set; }
+
+    /// <summary>Null unless that class limits that type of message.</summary>
+    public Pace? PaceOf(AggregateType recipient, Type message) =>
+        recipient.Options.Paces.GetValueOrDefault(message) is { } pace && !HasTestClock()
+            ? pace with { RecipientTimeout = 2 * recipient.Options.HandlerTimeout.Ticks }
+            : null;
 }
 
 /// <summary>What the aggregates of one class share at one instance.</summary>
@@ -92,12 +101,6 @@ internal sealed class EngineServices
     public JournalClient Journal => Instance.Journal;
 
     public WorkScheduler Scheduler => Instance.Scheduler;
-
-    /// <summary>The limit of a type of messages; null without one.</summary>
-    public Pace? PaceOf(Type message) =>
-        Type.Options.Paces.GetValueOrDefault(message) is { } pace && !Instance.HasTestClock()
-            ? pace with { RecipientTimeout = 2 * Type.Options.HandlerTimeout.Ticks }
-            : null;
 
     /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
     public void WarnOfFailedRead(string id, Exception failure)

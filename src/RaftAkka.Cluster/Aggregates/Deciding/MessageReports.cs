@@ -60,7 +60,9 @@ internal sealed class MessageReports(InstanceServices instance, MessageAttempts 
             {
                 IgnoresLeaderClock = instance.HasTestClock(),
             };
-            return await instance.Journal.ExecuteAsync(command, default).ConfigureAwait(false) switch
+            var reply = await instance.Journal.ExecuteAsync(command, default).ConfigureAwait(false);
+            instance.HasLanes = true;
+            return reply switch
             {
                 RemindersChanged { Found: var found } when found == edits.Count => ReportResult.Applied,
                 RemindersChanged => ReportResult.Declined,
@@ -69,6 +71,7 @@ internal sealed class MessageReports(InstanceServices instance, MessageAttempts 
         }
         catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent && !instance.IsStopping())
         {
+            instance.HasLanes = false;
             Volatile.Write(ref _unsupportedUntil, (instance.Scheduler.Now + RefusalMemory).Ticks);
             return ReportResult.Unsupported;
         }

@@ -124,7 +124,7 @@ internal sealed class PendingMessage : Work
         {
             var type = _input.Value.GetType();
             (Name, IsAsync) = (type.Display(), services.Type.IsAsync(Kind, type));
-            Pace = services.PaceOf(type);
+            Pace = services.Instance.PaceOf(services.Type, type);
         }
         catch (Exception)
         {

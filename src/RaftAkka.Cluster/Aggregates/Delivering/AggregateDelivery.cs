@@ -21,14 +21,9 @@ internal sealed class AggregateDelivery(
     EngineServices services, IShardRoute route, ReminderStore store, ReminderSettings settings)
     : ClaimLoop($"{services.Type.Options.Region}/", store, settings, services.Instance.Log)
 {
-    // Each command for many paced messages holds up the application's writes. But other messages wait behind
-    // a backlog, so the claims grow while it lasts.
-    private const int PacedClaimMin = 25, PacedClaimGrowth = 2;
+    private readonly LostClaims _lostClaims = new();
 
-    private int _pacedClaimMax = PacedClaimMin;
-
-    protected override int NextClaimMax =>
-        services.Type.Options.Paces.Count == 0 ? base.NextClaimMax : _pacedClaimMax;
+    private bool HasPaces => services.Type.Options.Paces.Count > 0;
 
     /// <summary>Lets a pending message run now, whatever its back-off.</summary>
     public void Notify(StoredReminder message) => route.Notify(NoticeOf(message));
@@ -43,8 +38,15 @@ internal sealed class AggregateDelivery(
         route.AwaitsRetryAsync(NoticeOf(reminder));
 
     // A claim of nothing only fetches the leader's time, on which the due time of a new message depends.
-    protected override Task BeginAsync(CancellationToken token) =>
-        Store.ClaimAsync(QueueBytes, countMax: 0, token);
+    // A report about nothing shows whether the journal has lanes.
+    protected override async Task BeginAsync(CancellationToken token)
+    {
+        await Store.ClaimAsync(QueueBytes, countMax: 0, token).ConfigureAwait(false);
+        if (HasPaces) _ = services.Reports.SendAsync([]);
+    }
+
+    protected override TimeSpan PauseAfter(RemindersClaimed claim) =>
+        HasPaces && !Store.HasTestClock ? _lostClaims.PauseAfter(claim) : TimeSpan.Zero;
 
     protected override Task<bool> IsPausedAsync(CancellationToken token) => Task.FromResult(!route.IsOpen);
 
@@ -61,12 +63,8 @@ internal sealed class AggregateDelivery(
             else NotifySender(ordered);
         }
 
-        // Invitations take at most half of a claim, so a full one without paced messages has other types.
-        _pacedClaimMax = claimed.Count < _pacedClaimMax / 2 ? PacedClaimMin
-            : claimed.Count >= _pacedClaimMax && paced is [] ? base.NextClaimMax
-            : Math.Min(_pacedClaimMax + PacedClaimGrowth, base.NextClaimMax);
-
-        // A fan-out waits in its lane before any recipient is loaded. A single message may not have to wait.
+        // Their senders did not know the limit. A fan-out waits in its lane before any recipient is loaded,
+        // and a single message may not have to wait.
         var edits = paced.ConvertAll(
             one => new MessageEdit(MessageAction.Enqueue, one.Messages[0]) { Pace = one.Pace });
         if (edits.Count < 2
@@ -85,14 +83,14 @@ internal sealed class AggregateDelivery(
     // Only the recipient deserializes a message, and it also paces those whose stored name is unknown here.
     private Pace? FindPace(StoredReminder message)
     {
-        if (services.Type.Options.Paces.Count == 0 || message.Status?.Step == LaneStep.Invited) return null;
+        if (!HasPaces || message.Status?.Step == LaneStep.Invited) return null;
 
         try
         {
             var fields = new Unpacker(MessageHeaders.Split(message.Message, out _));
             var stored = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
             return stored.FindClass(services.Instance.Events.Payloads) is { } type
-                ? services.PaceOf(type)
+                ? services.Instance.PaceOf(services.Type, type)
                 : null;
         }
         catch (InvalidDataException)

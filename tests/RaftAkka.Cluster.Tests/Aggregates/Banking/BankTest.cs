@@ -203,6 +203,6 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
         new BankSetup(Shared, this, this, Options, ReminderSettings.Read(Config.Empty)), this,
         new SkewedClock(_clock) { Skew = TimeSpan.FromSeconds(skewSeconds) }, new Random(_lives++));
 
-    private void Later(Action action) =>
+    private protected void Later(Action action) =>
         _clock.CreateTimer(_ => action(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
 }

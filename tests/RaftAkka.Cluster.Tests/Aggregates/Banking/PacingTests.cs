@@ -1,4 +1,6 @@
+using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
@@ -63,6 +65,64 @@ public sealed class PacingTests : BankTest
         Assert.InRange(Commands.Count, 0, 5);
         Assert.Equal(499, List(MessageState.Paced).Count);
         Assert.Equal(499, Operate(messages => messages.GetStatusAsync()).Classes.Single().Paced);
+    }
+
+    [Fact]
+    public void A_large_fan_out_waits_from_its_write_on_and_holds_up_no_other_sender()
+    {
+        Options.Limit<CheckedCredit>(perSecond: 0.01);
+        Pay("show", Buyers(5_000), isChecked: true);
+        Assert.InRange(Operate(messages => messages.GetStatusAsync()).Classes.Single().Paced, 4_999, 5_000);
+
+        Pay("ann", ["bob"]);
+        Pass(seconds: 0.05);
+
+        Assert.Empty(Pending("bob"));
+    }
+
+    [Fact]
+    public void One_of_three_instances_makes_most_claims_and_any_one_can_go_on_alone()
+    {
+        Options.Limit<CheckedCredit>(perSecond: 100);
+        BankInstance[] instances = [Start(), Start(skewSeconds: -0.003), Start(skewSeconds: 0.003)];
+        Pay("show", Buyers(900), isChecked: true);
+        Commands.Clear();
+
+        Pass(seconds: 4);
+
+        Assert.InRange(Commands.OfType<ClaimReminders>().Count(), 100, 200);
+        foreach (var crashed in instances[1..]) Later(crashed.Crash);
+        Pass(seconds: 7);
+        Assert.Equal(900, Checks.Count);
+    }
+
+    [Theory]
+    [InlineData(3), InlineData(12), InlineData(15), InlineData(20), InlineData(40), InlineData(400)]
+    public void Instances_that_leave_the_claims_to_each_other_still_reach_the_limit(int perSecond)
+    {
+        Options.Limit<CheckedCredit>(concurrent: 1 + (perSecond / 10), perSecond);
+        Array.ForEach([0, -0.003, 0.003], skew => Start(skew));
+        Check = _ => DelayAsync(seconds: 0.04);
+        Pay("show", Buyers(5 * perSecond), isChecked: true);
+
+        Pass(seconds: 5.7);
+
+        Assert.Equal(5 * perSecond, Checks.Count);
+    }
+
+    [Fact]
+    public void A_decision_names_no_lane_before_the_journal_has_taken_a_report()
+    {
+        Options.Limit<CheckedCredit>(perSecond: 100);
+        FailureOf = command => command is ChangeMessages
+            ? new CommandNotAppliedException("The level is held back.") { Kind = FailureKind.Permanent }
+            : null;
+
+        Pay("show", Buyers(3), isChecked: true);
+        Pass(seconds: 1);
+
+        Assert.Equal(3, Checks.Count);
+        Assert.DoesNotContain(Commands.OfType<StoreDecisions>(), write => write.NeedsLevelOfCatalog);
     }
 
     [Fact]
