@@ -32,9 +32,10 @@ public sealed record ProjectionOptions
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
 
     /// <summary>
-    /// The number of workers, from 1 to 1,024. Default 4. The node that starts last decides.
+    /// The number of workers, from 1 to 1,024. Default 1, which gets all events in the journal's order.
+    /// More workers keep only the order of each persistence id. The node that starts last decides.
     /// </summary>
-    public int Workers { get; set; } = 4;
+    public int Workers { get; set; } = 1;
 
     /// <summary>Default <see cref="ProjectionFailure.Retry"/>.</summary>
     public ProjectionFailure OnFailure { get; set; }

@@ -114,7 +114,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         {
             await Copy(envelope, context);
             if (envelope.Event is 2 && !isRepaired.Task.IsCompleted) throw new IOException("no database");
-        }, new() { Tag = "retry", MinBackoff = Soon, MaxBackoff = 50 * Soon });
+        }, new() { Tag = "retry", Workers = 4, MinBackoff = Soon, MaxBackoff = 50 * Soon });
         await Within.Eventually(
             "all else is done", () => Projections.GetTotalAsync("retry", "count"), n => n == 2);
 
