@@ -58,9 +58,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             new Verb(
                 "list",
                 "Lists the projections. Each line has these tab-separated fields: name, tag (* for all "
-                    + "events), state, workers, offset, lag in seconds, skipped events, deleted events and "
-                    + "failures. The field for deleted events counts the events that were deleted before the "
-                    + "projection reached them."
+                    + "events), state, workers, offset, lag in seconds, skipped events and failures."
                     + Statuses,
                 "raftakka-journal projections list --seed 127.0.0.1:4051")
                 .ReadingJournal(console, ListAsync),
@@ -98,17 +96,17 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         var all = await new ProjectionClient(() => run.Journal).ListAsync(run.Stop);
         await WriteAsync(
             run, all.Select(LineOf).ToAsyncEnumerable(),
-            "NAME", "TAG", "STATE", "WORKERS", "OFFSET", "LAG (s)", "SKIPPED", "DELETED", "FAILURES");
+            "NAME", "TAG", "STATE", "WORKERS", "OFFSET", "LAG (s)", "SKIPPED", "FAILURES");
         return ExitCode.Done;
 
         string LineOf(ProjectionStatus status)
         {
             var (state, lagSeconds) = (JournalPanels.StateOf(status), Math.Round(status.Lag.TotalSeconds, 3));
-            var (name, tag, workers, _, offset, _, _, skipped, deleted, failures) = status;
+            var (name, tag, workers, _, offset, _, _, skipped, failures) = status;
             return run.Format(
-                new { name, tag, state, workers, offset, lagSeconds, skipped, deleted, failures },
+                new { name, tag, state, workers, offset, lagSeconds, skipped, failures },
                 name, tag ?? "*", state, workers, offset, lagSeconds.ToString(CultureInfo.InvariantCulture),
-                skipped, deleted, string.Join(" | ", failures));
+                skipped, string.Join(" | ", failures));
         }
     }
 

@@ -295,7 +295,17 @@ internal sealed class JournalInvariants
         {
             var (name, record) = (key[2..], ProjectionRecord.Decode(value));
             var skipped = All(Keys.Skipped(name));
-            owned += skipped.Count + All(Keys.Totals(name)).Count;
+            var kept = ProjectionFeed.PrefixesOf(name).SelectMany(prefix => All(prefix)).ToList();
+            owned += skipped.Count + All(Keys.Totals(name)).Count + kept.Count;
+            foreach (var (at, item) in kept)
+            {
+                EventFields.OfRecord(item, out var id);
+                Require(
+                    Keys.Position(at) > record.Offsets[Slices.Of(id)] && IsGivenOut(Keys.Position(at))
+                        && _counters.HasCatalog,
+                    "a kept event or a notice lies ahead of its projection, in a state of its level");
+            }
+
             Require(record.Offsets.Max() <= _counters.LastOffset, "no projection is beyond the last offset");
             Require(skipped.Count <= record.Skipped, "a projection counts its skipped events");
             foreach (var (skip, _) in skipped)
@@ -303,6 +313,10 @@ internal sealed class JournalInvariants
                     IdRecord.Find(_state, skip.AsSpan((Keys.Skipped(name).Length + 2)..^8)) is not null,
                     "no record of a skipped event outlasts its id");
         }
+
+        Require(
+            All("f"u8).TrueForAll(pair => _erasing.Contains(Keys.Position(pair.Key))),
+            "only an unfinished erase is hidden from projections");
 
         // An import brings the keys one after the other.
         Require(
@@ -319,7 +333,7 @@ internal sealed class JournalInvariants
             var sequenceNr = EventFields.OfRecord(record, out var id).SequenceNr;
             var hash = ViewKeys.HashOf(id);
             Require(
-                _state.Find(ViewKeys.At([.. ViewKeys.KeptIndex, .. hash], offset)) is not null,
+                _state.Find(Keys.At([.. ViewKeys.KeptIndex, .. hash], offset)) is not null,
                 "a kept event is in the index of its id");
             Require(
                 sequenceNr <= IdRecord.Find(_state, id)?.DeletedTo

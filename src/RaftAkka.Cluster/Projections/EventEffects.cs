@@ -54,9 +54,8 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         using var edits = new Packer();
         foreach (var edit in _reminderEdits) edits.Raw(edit);
         var id = handled.ReadId();
-        return new HandledEvent(
-            handled, [.. _effects, new EditReminders(id, edits.ToArray())], _bytes + SizeOf(id, []),
-            _reminderEdits.Count);
+        var all = new EditReminders(id, edits.ToArray()) { Offset = handled.Offset };
+        return new HandledEvent(handled, [.. _effects, all], _bytes + SizeOf(id, []), _reminderEdits.Count);
     }
 
     // In a command, an effect also has a byte for its kind, one for its number, and the two lengths.

@@ -80,11 +80,13 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
     {
         var effects = new List<ProjectionEffect>();
         var totals = NameComparer.NewTable<decimal>();
-        foreach (var effect in handled.SelectMany(one => one.Effects))
+        foreach (var one in handled)
         {
-            if (effect is not AddToTotal add) effects.Add(effect);
-            else if (totals.TryGetValue(add.Key.Span, out var sum)) totals[add.Key.Span] = sum + add.Amount;
-            else totals[add.Key.Span] = add.Amount;
+            // The servers delete the stored total of an erased id before they add these sums.
+            if (one.Event.IsNotice) totals.Dictionary.Remove(one.Event.ReadId());
+            foreach (var effect in one.Effects)
+                if (effect is not AddToTotal(var key, var amount)) effects.Add(effect);
+                else totals[key.Span] = totals.TryGetValue(key.Span, out var sum) ? sum + amount : amount;
         }
 
         effects.AddRange(totals.Dictionary.Select(total => new AddToTotal(total.Key, total.Value)));

@@ -25,7 +25,6 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
     private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isRegistered;
     private bool _hasCoordinator;
-    private bool _warnedOfDeletes;
 
     public ProjectionPlan Plan => plan;
 
@@ -54,7 +53,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                     if (Collision is null)
                         start ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
                     for (var worker = 0; worker < status.Workers; worker++) start?.Invoke(worker);
-                    Observe(status);
+                    (Latest[this], Failure) = (status, null);
                 }
                 catch (Exception e) when (!stop.IsCancellationRequested)
                 {
@@ -134,18 +133,5 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                     $"The journal has its limit of {JournalLimits.ProjectionsMax} projections. Remove one.")
                 : true;
         }
-    }
-
-    private void Observe(ProjectionStatus status)
-    {
-        (Latest[this], Failure) = (status, null);
-        if (status.Deleted == 0 || _warnedOfDeletes) return;
-
-        _warnedOfDeletes = true;
-        plan.Log.Warning(
-            LogId.ProjectionMissedEvents,
-            "The projection {0} may have missed {1} events: they were deleted or erased before it had "
-            + "stored their offset. Delete events only after projections have passed them.",
-            plan.Name, status.Deleted);
     }
 }

@@ -52,7 +52,8 @@ internal sealed class SliceReader(ProjectionPlan plan, int worker, WorkerClaim c
         var start = plan.Clock.GetTimestamp();
         var answer = polls
             ? journal.PollAsync(new PollSlices(plan.Key, worker, claim.Token, after, asked), stop)
-            : journal.QueryAsync(new ReadSlices(plan.Key, worker, claim.Token, after, asked), stop);
+            : journal.QueryAsync(
+                new ReadSlices(plan.Key, worker, claim.Token, after, asked) { TakesNotices = true }, stop);
         var page = await answer.ConfigureAwait(false);
 
         // The time of a poll includes its wait for events, and that of a small page says nothing.

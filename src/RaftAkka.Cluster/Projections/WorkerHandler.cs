@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using System.Text;
 using RaftAkka.Persistence.Handling;
 
 namespace RaftAkka.Cluster.Projections;
@@ -20,6 +21,14 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
 
     protected override async Task<HandledEvent?> HandleAsync(PendingEvent pending, CancellationToken token)
     {
+        if (pending.IsNotice)
+        {
+            if (_handler is IErasingProjectionHandler erasing)
+                await erasing.EraseAsync(Encoding.UTF8.GetString(pending.ReadId()), token)
+                    .ConfigureAwait(false);
+            return new HandledEvent(pending, Effects: [], Bytes: 0, ReminderEdits: 0);
+        }
+
         var effects = new EventEffects(plan, pending);
         var context = new ProjectionContext(token) { Effects = effects };
         _context = context;

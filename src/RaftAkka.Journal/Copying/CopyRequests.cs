@@ -22,7 +22,11 @@ internal sealed record ImportEvents(
 internal sealed record ImportReminders(ReadOnlyMemory<byte> Edits) : JournalCommand;
 
 /// <summary>Stores the pairs that <see cref="ExportProjections"/> has read.</summary>
-internal sealed record ImportProjections(PairPage Pairs) : JournalCommand;
+internal sealed record ImportProjections(PairPage Pairs) : JournalCommand
+{
+    /// <summary>Whether the pairs may have what only feature level 7 stores.</summary>
+    public bool NeedsCatalog { get; init; }
+}
 
 /// <summary>Opens the journal to applications again, if it has this last offset.</summary>
 internal sealed record EndImport(long LastOffset) : JournalCommand;

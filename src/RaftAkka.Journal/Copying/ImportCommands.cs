@@ -42,6 +42,8 @@ internal sealed class ImportCommands(
         if (!closed.IsHeld || pairs.Exists(pair => pair.Key.StartsWith(Keys.Projection([]))
             && ProjectionRecord.Decode(pair.Value).Offsets.Max() > counters.LastOffset))
             return new NotImporting();
+        if (pairs.Exists(one => ProjectionFeed.Owns(one.Key) && Keys.Position(one.Key) > counters.LastOffset))
+            return new NotImporting();
 
         foreach (var (key, value) in pairs) state.Put(key, value);
         counters.RaiseLevel(1);

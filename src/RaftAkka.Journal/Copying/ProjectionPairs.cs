@@ -1,5 +1,8 @@
+using System.Text;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Views;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Copying;
@@ -8,13 +11,23 @@ namespace RaftAkka.Persistence.Copying;
 internal static class ProjectionPairs
 {
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
+    /// <exception cref="InvalidDataException">The copy would have events of an erased id.</exception>
     public static PairPage Read(ExportProjections query, IStateReader view, Packer items)
     {
         var after = query.After.Span;
         using var pairs = view.Scan(after is [(byte)'P', ..] ? [.. after, 0] : "P"u8, "Q"u8);
-        while (items.Length < Page.BytesMax && pairs.MoveNext()) items.Bytes(pairs.Key).Bytes(pairs.Value);
+        while (items.Length < Page.BytesMax && pairs.MoveNext())
+        {
+            if (ProjectionFeed.Owns(pairs.Key)) RefuseIfErased(pairs.Key, pairs.Value, view);
+            items.Bytes(pairs.Key).Bytes(pairs.Value);
+        }
+
         return new PairPage(items.WrittenMemory);
     }
+
+    /// <summary>Servers below feature level 7 take no such page.</summary>
+    public static bool NeedsCatalog(PairPage page) =>
+        page.ReadPairs().Exists(pair => ProjectionFeed.Owns(pair.Key));
 
     /// <exception cref="InvalidDataException">A pair is incomplete, or not of a projection.</exception>
     public static void Check(PairPage page)
@@ -22,8 +35,29 @@ internal static class ProjectionPairs
         foreach (var (key, value) in page.ReadPairs())
             if (key is [(byte)'P', (byte)'t', ..]) Amounts.Read(value);
             else if (key is [(byte)'P', (byte)'p', ..]) CheckRecord(key.AsSpan(2), value);
+            else if (ProjectionFeed.Owns(key)) CheckItem(key, value);
             else if (key is not [(byte)'P', (byte)'s', ..])
                 throw new InvalidDataException("a key is not of a projection");
+    }
+
+    private static void RefuseIfErased(ReadOnlySpan<byte> key, ReadOnlySpan<byte> record, IStateReader view)
+    {
+        if (EventFields.OfRecord(record, out var id).IsNotice
+            || (IdRecord.Find(view, id) is not null && EraseMarks.OffsetOf(view, id) < Keys.Position(key)))
+            return;
+
+        var name = Encoding.UTF8.GetString(ViewKeys.Split(key).Name);
+        throw new InvalidDataException(
+            $"the projection '{name}' has yet to handle erased events, which no export may have: let it "
+            + $"catch up, or if it is gone for good, run 'raftakka-journal projections remove {name}'");
+    }
+
+    private static void CheckItem(byte[] key, byte[] value)
+    {
+        var (name, offset) = ViewKeys.Split(key);
+        if (!ProjectionRecord.IsName(name) || offset.Length != sizeof(long) || Keys.Position(key) <= 0
+            || EventFields.OfRecord(value, out _).IsNotice != key.StartsWith(Keys.NoticesFor(name)))
+            throw new InvalidDataException("a projection has an invalid deleted event or notice");
     }
 
     // Its counts must have room to grow, or a server could not read the record again.

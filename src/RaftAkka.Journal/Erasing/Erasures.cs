@@ -19,7 +19,7 @@ internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
     SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections, KeptEvents kept,
     EraseNotices notices, ErasePolls erasePolls, OutcomeTable outcomes, ErasedKeys erasedKeys,
-    PurgeTable purges)
+    PurgeTable purges, ProjectionFeed feed)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -126,7 +126,11 @@ internal sealed class Erasures(
 
         var hasHistory = revision > 0 || highest > 0;
         if (!hasHistory && (id is not null || needsMark))
+        {
             erasePolls.OnErased(name, ++counters.LastOffset);   // An actor may have only snapshots.
+            polls.OnErased(name);   // The tail of the live queries has no holes.
+        }
+
         if (hasHistory || needsMark)
             EraseMarks.Put(state, name, old with
             {
@@ -148,13 +152,14 @@ internal sealed class Erasures(
         {
             EraseMarks.Put(state, name, EraseMarks.Find(state, name) with { Offset = ++counters.LastOffset });
             notices.Add(name, counters.LastOffset);
+            feed.AddNotice(name, counters.LastOffset);
             _skips.RemoveOfId(name);
             erasePolls.OnErased(name, counters.LastOffset);
             kept.BeginErasing(name, counters.LastOffset);
         }
 
         // A worker may still hold events that were deleted after it had read them.
-        if (counters.HasStrictRules && id.Record.DeletedTo > 0)
+        if (counters.HasStrictRules && !counters.HasCatalog && id.Record.DeletedTo > 0)
         {
             var missing = projections.ToArray().Where(pair => pair.Value.Deleted > 0);
             _traces.EndClaims(missing.Select(pair => pair.Key), name);
@@ -173,7 +178,8 @@ internal sealed class Erasures(
         var progress = new Unpacker(state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(number)));
         var id = new IdRecord(number, DeletedTo: progress.Number(), HighestMin: 0);
         var name = counters.HasStrictRules && projections.Count > 0 ? NameInEvents(id) : null;
-        var missed = new MissedEvents(state, projections, Slices.All);
+        var excluded = counters.HasCatalog ? HiddenErases.NamesOf(state, number) : [];
+        var missed = new UnhandledEvents(state, counters, projections, Slices.All, excluded);
         DeleteKeys(id, snapshotsFrom: progress.Number(), remindersFrom: progress.Rest.ToArray(), missed);
         missed.Store();
         if (name is null) return;
@@ -193,7 +199,7 @@ internal sealed class Erasures(
         return state.Find(key) is { } record ? new Unpacker(record).Bytes().ToArray() : null;
     }
 
-    private void DeleteKeys(IdRecord id, long snapshotsFrom, byte[] remindersFrom, MissedEvents missed)
+    private void DeleteKeys(IdRecord id, long snapshotsFrom, byte[] remindersFrom, UnhandledEvents missed)
     {
         var deletedTo = id.DeletedTo;
         var keys = reminders.DeleteOf(id.Number, ref remindersFrom);
@@ -218,6 +224,7 @@ internal sealed class Erasures(
 
         state.Delete(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Number));
         if (counters.HasCatalog) state.Delete(Keys.SurvivingMessages(id.Number));
+        if (counters.HasCatalog) HiddenErases.OnFinished(state, id.Number);
         _unfinished.Remove(id.Number);
     }
 

@@ -1,4 +1,3 @@
-using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
@@ -24,7 +23,8 @@ internal sealed class ProjectionTraces(IStateWriter state, Counters counters, Pr
     }
 
     /// <summary>
-    /// A worker may have read the erased events already. Without its claim, it stores nothing of them.
+    /// Below feature level 7, no notice follows the erased events that a worker has read already. Without
+    /// its claim, it stores nothing of them.
     /// </summary>
     /// <param name="projections">The projections that had yet to handle the events.</param>
     /// <param name="id">The id of the events.</param>
@@ -43,13 +43,14 @@ internal sealed class ProjectionTraces(IStateWriter state, Counters counters, Pr
         foreach (var (name, record) in table.ToArray())
         {
             SliceOwner[] owners = [.. record.Owners.Select((owner, worker) =>
-                owner.Failure.IsEmpty
-                    || EventReads.Exists(record.LowestOffset(record.SlicesOf(worker)) + 1, state)
+                owner.Failure.IsEmpty || Exists(name, record.LowestOffset(record.SlicesOf(worker)) + 1)
                     ? owner
                     : owner with { Failure = default })];
             if (!owners.SequenceEqual(record.Owners)) table.Put(name, record with { Owners = owners });
         }
     }
+
+    private bool Exists(byte[] name, long offset) => ProjectionFeed.Find(state, name, offset) is not null;
 
     // Each deleted range slows the engine's later reads, so an empty one is not deleted.
     private void DeleteAll(byte[] prefix)

@@ -8,7 +8,8 @@ namespace RaftAkka.Persistence.Events;
 internal interface IDeletionObserver
 {
     /// <param name="index">The event's offset and tags, as its id's index has them.</param>
-    void OnDeleting(ReadOnlySpan<byte> index);
+    /// <returns>The number of keys that its copies of the event count as.</returns>
+    int OnDeleting(ReadOnlySpan<byte> index);
 }
 
 /// <summary>May copy an event that an actor deletes, while the state still has it.</summary>
@@ -151,11 +152,11 @@ internal sealed class EventCommands(
     public int DeleteEvent(
         ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue, IDeletionObserver observer)
     {
-        observer.OnDeleting(indexValue);
+        var copies = observer.OnDeleting(indexValue);
         state.Delete(indexKey);
         var fields = new Unpacker(indexValue);
         var offset = fields.Number();
-        return 1 + DeleteRecord(offset, fields) + commandIds.Delete(Keys.Owner(indexKey), offset);
+        return 1 + copies + DeleteRecord(offset, fields) + commandIds.Delete(Keys.Owner(indexKey), offset);
     }
 
     private int DeleteRecord(long offset, Unpacker tags)

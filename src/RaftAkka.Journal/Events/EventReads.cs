@@ -159,9 +159,6 @@ internal static class EventReads
             _ => keys.Number(position),
         };
 
-    public static bool Exists(long offset, IStateReader view) =>
-        view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset)) is not null;
-
     public static byte[] RecordAt(long offset, IStateReader view) =>
         view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset)) ?? throw Missing(offset);
 

@@ -19,8 +19,12 @@ internal sealed class Losses(
     /// The last offset that was surely committed. Another leader may have given the later ones to other
     /// events, so the events that have them here move behind the gap.
     /// </param>
-    /// <returns>The gap, and the former offsets of the events that have moved.</returns>
-    public (Gap Gap, List<long> Moved) AddGap(long now, long committed)
+    /// <param name="othersAfter">
+    /// The rising offsets, after a given one, of other items that must keep their order among the events.
+    /// </param>
+    /// <returns>The gap, and the former offsets of the events and items that have moved.</returns>
+    public (Gap Gap, List<long> Moved) AddGap(
+        long now, long committed, Func<long, IEnumerable<long>> othersAfter)
     {
         // A journal stores less than one event per microsecond, so the time is ahead of all lost offsets, and
         // differs each time that a backup is restored. Where the journal is ahead of the clock, it takes a
@@ -36,12 +40,13 @@ internal sealed class Losses(
         counters.AddGap(gap);
         counters.LastId = counters.LastUpload = resumed;
 
-        var moved = new List<long>();
+        var (moved, others) = (new List<long>(), new Queue<long>(othersAfter(gap.Survived)));
         using var doubtful = state.Scan(
             new Keys(stackalloc byte[Keys.ShortBytes]).Offset(gap.Survived + 1),
             new Keys(stackalloc byte[Keys.ShortBytes]).Offset(resumed + 1));
         while (doubtful.MoveNext())
         {
+            MoveOthersBefore(Keys.Position(doubtful.Key));
             var next = EventFields.OfRecord(doubtful.Value, out var name);
             if (events.Move(name, next, Keys.Position(doubtful.Key), gap) is not { } id) continue;
 
@@ -50,7 +55,14 @@ internal sealed class Losses(
             moved.Add(Keys.Position(doubtful.Key));
         }
 
+        MoveOthersBefore(long.MaxValue);
         return (gap, moved);
+
+        void MoveOthersBefore(long offset)
+        {
+            for (; others.TryPeek(out var other) && other < offset; counters.LastOffset++)
+                moved.Add(others.Dequeue());
+        }
     }
 
     /// <summary>Call before each command of an actor.</summary>

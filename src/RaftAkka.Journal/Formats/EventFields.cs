@@ -15,6 +15,9 @@ internal readonly ref struct EventFields
     /// <summary>All bytes of the event.</summary>
     public ReadOnlySpan<byte> Whole { get; private init; }
 
+    /// <summary>Whether this is no event, but the notice of its id's erase.</summary>
+    public bool IsNotice => SequenceNr == 0;
+
     public static void Write(
         Packer to, long sequenceNr, ReadOnlySpan<byte> tags, ReadOnlySpan<byte> content) =>
         to.Number(sequenceNr).Bytes(tags).Bytes(content);

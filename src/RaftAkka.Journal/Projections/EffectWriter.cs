@@ -13,17 +13,20 @@ internal sealed class EffectWriter(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Losses losses,
     ReminderCommands reminders)
 {
-    /// <summary>Applies all effects, or none.</summary>
-    /// <returns>Null if they are applied.</returns>
-    public JournalRefusal? Apply(
-        ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long now)
+    /// <summary>Why the effects cannot be applied together; null if they can.</summary>
+    public JournalRefusal? RefusalOf(IReadOnlyList<ProjectionEffect> effects)
     {
         foreach (var emit in effects.OfType<EmitEvent>())
             if (RefusalOf(emit) is { } refused) return refused;
 
         var edits = effects.OfType<EditReminders>().SelectMany(some => ReminderEdit.ReadAll(some.Edits.Span));
-        if (reminders.Refusal([.. edits]) is { } refusal) return refusal;
+        return reminders.Refusal([.. edits]);
+    }
 
+    /// <summary>Applies effects that have no refusal, and that come with an offset.</summary>
+    public void Apply(
+        ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long offset, long now)
+    {
         using var value = new Packer();
         foreach (var effect in effects)
             switch (effect)
@@ -34,18 +37,21 @@ internal sealed class EffectWriter(
                 case AddToTotal add:
                     Add(projection, add, value);
                     break;
-
-                // Between the steps of its erase, an id is gone while workers still read its events.
-                case EditReminders edit when ids.Find(edit.Id.Span) is not null:
+                case EditReminders edit when !IsErased(edit.Id.Span, edit.Offset > 0 ? edit.Offset : offset):
                     reminders.ApplyFor(edit.Id.Span, ReminderEdit.ReadAll(edit.Edits.Span), now);
                     break;
-                case RecordSkip skip when ids.Find(skip.Id.Span) is not null:
+                case EditReminders edit when counters.HasCatalog:
+                    reminders.ApplyForErased(ReminderEdit.ReadAll(edit.Edits.Span), now);
+                    break;
+                case RecordSkip skip when !IsErased(skip.Id.Span, offset):
                     state.Put(Keys.Skipped(projection, skip.Id.Span, skip.SequenceNr), skip.Details.Span);
                     break;
             }
-
-        return null;
     }
+
+    // Workers get the events of an erased id, which may have begun a new life since.
+    private bool IsErased(ReadOnlySpan<byte> name, long offset) => ids.Find(name) is not { } id
+        || (counters.HasCatalog && offset <= (id.ErasedAt ??= EraseMarks.OffsetOf(state, name)));
 
     private JournalRefusal? RefusalOf(EmitEvent emit)
     {

@@ -7,6 +7,9 @@ internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord re
 {
     private readonly byte[] _writer = ProjectionRecord.WriterOf(name);
 
+    /// <summary>Null where no event of an unfinished erase can come up.</summary>
+    public HiddenErases? Hidden { get; init; }
+
     /// <summary>The number of events that it has not selected.</summary>
     public int Passed { get; private set; }
 
@@ -34,7 +37,8 @@ internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord re
         {
             // A projection that handled its own output could feed itself forever.
             TicksOf(next, out var writer);
-            if (!writer.SequenceEqual(_writer)) return true;
+            if (!writer.SequenceEqual(_writer) && Hidden?.Covers(next.SequenceNr, offset) != true)
+                return true;
         }
 
         Passed++;

@@ -1,4 +1,3 @@
-using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
@@ -10,7 +9,7 @@ namespace RaftAkka.Persistence.Projections;
 /// offset. Whatever else changes offsets or slices ends all claims, so an owner's position is never outdated.
 /// </summary>
 internal sealed class ProjectionCommands(
-    IStateWriter state, Counters counters, ProjectionTable table, EffectWriter effects)
+    IStateWriter state, Counters counters, ProjectionTable table, EffectWriter effects, ProjectionFeed feed)
 {
     public JournalReply Apply(ProjectionCommand command, long now)
     {
@@ -39,6 +38,7 @@ internal sealed class ProjectionCommands(
     /// <param name="moved">The former offsets of the events behind the gap, in ascending order.</param>
     public void OnLoss(Gap gap, List<long> moved)
     {
+        feed.Move(gap.Survived, Move);
         foreach (var (name, record) in table.ToArray())
         {
             long[] offsets = [.. record.Offsets.Select(Move)];
@@ -55,6 +55,7 @@ internal sealed class ProjectionCommands(
     {
         if (record is null && table.Count >= JournalLimits.ProjectionsMax) return new TooManyProjections();
 
+        if (record is null) feed.Begin(register.Name.Span, after: 0);
         record ??= new ProjectionRecord(register.Tag.ToArray(), [], new long[Slices.Count]);
         if (!register.Tag.Span.SequenceEqual(record.Tag) || record.Owners.Length == register.Workers)
             return Done.Instance;
@@ -90,7 +91,10 @@ internal sealed class ProjectionCommands(
     {
         if (!record.IsOwner(store.Worker, store.Token)) return new NotOwner();
         if (store.Offset > counters.LastOffset) return new UnknownOffset();
-        if (effects.Apply(store.Name.Span, store.Effects, now) is { } refusal) return refusal;
+        if (effects.RefusalOf(store.Effects) is { } refusal) return refusal;
+
+        feed.Pass(store.Name.Span, record, record.SlicesOf(store.Worker), store.Offset);
+        effects.Apply(store.Name.Span, store.Effects, store.Offset, now);
 
         // After a change of the workers, some of these slices may be further already.
         long[] offsets = [.. record.Offsets];
@@ -100,7 +104,8 @@ internal sealed class ProjectionCommands(
         var failure = store.Effects.OfType<RecordFailure>().LastOrDefault()?.Text.ToArray();
 
         // The event may have been deleted while its handler ran, and the text may quote it.
-        if (failure is not null && counters.HasStrictRules && !EventReads.Exists(store.Offset + 1, state))
+        if (failure is not null && counters.HasStrictRules
+            && ProjectionFeed.Find(state, store.Name.Span, store.Offset + 1) is null)
             failure = null;
 
         var owner = record.Owners[store.Worker] with { Failure = failure };
@@ -115,12 +120,11 @@ internal sealed class ProjectionCommands(
     private JournalReply Skip(SkipEvent skip, ProjectionRecord record, long now)
     {
         var name = skip.Name.Span;
-        if (state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(skip.Offset)) is not { } stored)
-            return new NotPending();
+        if (ProjectionFeed.Find(state, name, skip.Offset) is not { } stored) return new NotPending();
 
         var skipped = EventFields.OfRecord(stored, out var id);
         var slice = Slices.OfId(id);
-        if ((record.Tag is not [] && !skipped.HasTag(record.Tag))
+        if ((record.Tag is not [] && !skipped.HasTag(record.Tag) && !skipped.IsNotice)
             || !new PendingEvents(name, record, slice).Selects(skip.Offset, stored))
             return new NotPending();
 
@@ -128,7 +132,10 @@ internal sealed class ProjectionCommands(
         if (reached < skip.Offset - 1) return new NotReached(reached);
 
         var details = new SkipDetails(skip.Offset, now, "An operator has skipped it.").Encode();
-        effects.Apply(name, [new RecordSkip(id.ToArray(), skipped.SequenceNr, details)], now);
+        feed.Pass(name, record, slice, skip.Offset);
+        if (!skipped.IsNotice)
+            effects.Apply(
+                name, [new RecordSkip(id.ToArray(), skipped.SequenceNr, details)], skip.Offset, now);
         long[] offsets = [.. record.Offsets];
         offsets[slice.First] = skip.Offset;
         var ended = record.WithOwnerOf(
@@ -162,6 +169,7 @@ internal sealed class ProjectionCommands(
         var name = reset.Name.Span;
         DeleteAll(Keys.Totals(name));
         DeleteAll(Keys.Skipped(name));
+        feed.Begin(name, after: reset is RemoveProjection ? long.MaxValue : offset);
         long[] offsets = [.. Enumerable.Repeat(offset, Slices.Count)];
 
         // A pause still waits for the workers that have not confirmed it.

@@ -17,7 +17,11 @@ internal sealed record AddToTotal(ReadOnlyMemory<byte> Key, decimal Amount) : Pr
 /// <summary>
 /// Applies <see cref="ReminderEdit"/>s on behalf of the id whose event the worker has handled.
 /// </summary>
-internal sealed record EditReminders(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Edits) : ProjectionEffect;
+internal sealed record EditReminders(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Edits) : ProjectionEffect
+{
+    /// <summary>The offset of that event. A worker of 0.8.0 sends 0, and the store's offset counts.</summary>
+    public long Offset { get; init; }
+}
 
 /// <summary>Records that an event was skipped.</summary>
 /// <param name="Id">The event's persistence id.</param>

@@ -18,21 +18,24 @@ internal static class ProjectionReads
         if (Find(query.Name.Span, view) is not { } record || !record.IsOwner(query.Worker, query.Token))
             return null;
 
-        var pending = new PendingEvents(query.Name.Span, record, record.SlicesOf(query.Worker));
-        using var records = new RecordReader(view);
-        using var cursor =
-            EventReads.Scan(view, record.Source, record.Tag, Math.Min(query.After, last), last);
-        var reached = last;
-        while (reached == last && cursor.MoveNext())
+        var pending = PendingOf(query.Name.Span, record, record.SlicesOf(query.Worker), view);
+        using var feed = ProjectionFeed.Open(view, query.Name.Span, record, query.After, last);
+        var (reached, passedMin) = (last, 0);
+        while (reached == last && feed.MoveNext())
         {
-            var offset = Keys.Position(cursor.Key);
-            var next = record.Source == Source.Tag ? records.At(offset) : cursor.Value;
-            if (pending.Passed == PassedMax
-                || (pending.Selects(offset, next) && !Page.TryAdd(items, offset, next, query.PageBytes)))
-                reached = offset - 1;
+            var next = feed.Record;
+            if (pending.Passed == PassedMax) reached = feed.Offset - 1;
+            else if (!pending.Selects(feed.Offset, next)) continue;
+            else if (query.TakesNotices || !EventFields.OfRecord(next, out _).IsNotice)
+                reached = Page.TryAdd(items, feed.Offset, next, query.PageBytes) ? last : feed.Offset - 1;
+
+            // A worker of 0.8.0 cannot read a notice. It must store the effects of the earlier events first,
+            // and then an offset behind the notice, even if no event follows.
+            else if (items.Length > 0) reached = feed.Offset - 1;
+            else passedMin = SlicePage.PassedMax;
         }
 
-        return new SlicePage(reached, last, pending.Passed, items.WrittenMemory);
+        return new SlicePage(reached, last, Math.Max(pending.Passed, passedMin), items.WrittenMemory);
     }
 
     public static ProjectionProgress? Progress(ReadProgress query, IStateReader view, long last)
@@ -49,15 +52,13 @@ internal static class ProjectionReads
     public static ProjectionProgress ProgressOf(
         ReadOnlySpan<byte> name, ProjectionRecord record, Slices slices, IStateReader view, long last)
     {
-        var pending = new PendingEvents(name, record, slices);
-        using var records = new RecordReader(view);
-        using var cursor =
-            EventReads.Scan(view, record.Source, record.Tag, record.LowestOffset(slices), last);
-        while (cursor.MoveNext())
+        var pending = PendingOf(name, record, slices, view);
+        using var feed = ProjectionFeed.Open(view, name, record, record.LowestOffset(slices), last);
+        while (feed.MoveNext())
         {
             // A worker that runs stores its offset long before the limit, so beyond that it lags.
-            var offset = Keys.Position(cursor.Key);
-            var next = record.Source == Source.Tag ? records.At(offset) : cursor.Value;
+            var offset = feed.Offset;
+            var next = feed.Record;
             if (pending.Passed < PassedMax && !pending.Selects(offset, next)) continue;
 
             var ticks = PendingEvents.TicksOf(EventFields.OfRecord(next, out _), out _);
@@ -82,6 +83,31 @@ internal static class ProjectionReads
             items.Bytes(cursor.Key[prefix.Length..]).Bytes(cursor.Value);
         return new PairPage(items.WrittenMemory);
     }
+
+    public static PairPage Holders(ListHolders query, IStateReader view, Packer items)
+    {
+        var prefix = Keys.Projection([]);
+        using var all = view.Scan(prefix, Keys.EndOf(prefix));
+        while (all.MoveNext())
+        {
+            var after = ProjectionRecord.Decode(all.Value).LowestOffset(Slices.All);
+            var prefixes = ProjectionFeed.PrefixesOf(all.Key[prefix.Length..]);
+            if (after < query.Through && Array.Exists(prefixes, kind => HasAny(kind, after)))
+                items.Bytes(all.Key[prefix.Length..]).Bytes(all.Value);
+        }
+
+        return new PairPage(items.WrittenMemory);
+
+        bool HasAny(byte[] kind, long after)
+        {
+            using var first = EventFeed.Scan(view, kind, after, query.Through);
+            return first.MoveNext();
+        }
+    }
+
+    private static PendingEvents PendingOf(
+        ReadOnlySpan<byte> name, ProjectionRecord record, Slices slices, IStateReader view) =>
+        new(name, record, slices) { Hidden = new HiddenErases(view, name) };
 
     private static ProjectionRecord? Find(ReadOnlySpan<byte> name, IStateReader view)
     {

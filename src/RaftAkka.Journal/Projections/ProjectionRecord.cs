@@ -47,7 +47,7 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
 
     public long Skipped { get; init; }
 
-    /// <summary>The number of its events that were deleted before their offset was stored.</summary>
+    /// <summary>The events that it has missed below feature level 7. Only those entries use it.</summary>
     public long Deleted { get; init; }
 
     public Source Source => Tag.Length == 0 ? Source.All : Source.Tag;

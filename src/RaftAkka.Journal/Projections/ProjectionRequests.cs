@@ -76,6 +76,11 @@ internal sealed record ListSkipped(
     : ListStored(From, CountMax);
 
 /// <summary>
+/// Lists the name and record of each projection that holds a deleted event or a notice up to an offset.
+/// </summary>
+internal sealed record ListHolders(long Through) : JournalQuery<PairPage>;
+
+/// <summary>
 /// Asks for a worker's events after an offset. The answer is null unless the token owns the worker's slices.
 /// </summary>
 internal abstract record SliceQuery(
@@ -90,7 +95,11 @@ internal abstract record SliceQuery(
 /// <summary>Reads a worker's events from the state.</summary>
 internal sealed record ReadSlices(
     ReadOnlyMemory<byte> Name, long Worker, long Token, long After, long WantedBytes = 0)
-    : SliceQuery(Name, Worker, Token, After, WantedBytes);
+    : SliceQuery(Name, Worker, Token, After, WantedBytes)
+{
+    /// <summary>Whether the page may have notices of erases. False for the workers of 0.8.0.</summary>
+    public bool TakesNotices { get; init; }
+}
 
 /// <summary>Waits for a worker's events, and reads them from the server's memory.</summary>
 internal sealed record PollSlices(

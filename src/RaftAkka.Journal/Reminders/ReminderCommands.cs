@@ -51,6 +51,13 @@ internal sealed class ReminderCommands(
         foreach (var edit in edits) Apply(edit, writer, now);
     }
 
+    /// <summary>Applies the edits of an erased event, but none that its erase would have undone.</summary>
+    public void ApplyForErased(List<ReminderEdit> edits, long now)
+    {
+        foreach (var edit in edits)
+            if (!edit.Schedules || MessageKeys.IsMessage(edit.Reminder.Key)) Apply(edit, writer: 0, now);
+    }
+
     /// <summary>Whether a reminder still has this token and due time.</summary>
     public bool IsPending(StoredReminder reminder) =>
         ReminderTable.Find(state, reminder.Name()) is { } row && IsSame(row.Reminder, reminder)

@@ -22,6 +22,8 @@ namespace RaftAkka.Persistence.State;
 /// M ...               failing, parked, paced and paused messages          (StatusIndex)
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
+/// Pk length name offset  a deleted event that a projection has yet to pass (ProjectionFeed)
+/// Pn length name offset  the notice of an erase, until it has passed that
 /// Pp name             a projection                                        (ProjectionRecord)
 /// Ps length name length id sequence  an event that it has skipped         (SkipDetails)
 /// Pt length name key  one of its totals                                   (Amounts)
@@ -35,6 +37,7 @@ namespace RaftAkka.Persistence.State;
 /// X number            how far the keys of an erased id are deleted        (Erasures)
 /// Y hash              the offset of the last erase of the id with that hash (EraseMarks)
 /// Z ...               the catalog of the application                      (CatalogTable)
+/// f number            the projections that get no event of that unfinished erase (HiddenErases)
 /// p                   since when erased data waits for a purge            (PurgeTable)
 /// xm number           nothing: the messages of that erased id survive     (ReminderTable)
 /// xr recipient        which of its rows an unfinished erase has removed   (ErasedRecipients)
@@ -71,10 +74,17 @@ internal readonly ref struct Keys(Span<byte> buffer)
     /// <summary>The key after all that continue a prefix with UTF-8 or with a number.</summary>
     public static byte[] EndOf(ReadOnlySpan<byte> prefix) => [.. prefix, 0xFF];
 
+    public static byte[] At(ReadOnlySpan<byte> prefix, long number) =>
+        [.. prefix, .. new Keys(stackalloc byte[8]).Ending(0, number)];
+
     public static byte[] SurvivingMessages(long number) =>
         [.. "xm"u8, .. new Keys(new byte[8]).Ending(0, number)];
 
     public static byte[] Projection(ReadOnlySpan<byte> name) => [.. "Pp"u8, .. name];
+
+    public static byte[] KeptFor(ReadOnlySpan<byte> name) => [.. "Pk"u8, (byte)name.Length, .. name];
+
+    public static byte[] NoticesFor(ReadOnlySpan<byte> name) => [.. "Pn"u8, (byte)name.Length, .. name];
 
     public static byte[] Totals(ReadOnlySpan<byte> name) => [.. "Pt"u8, (byte)name.Length, .. name];
 

@@ -60,6 +60,7 @@ internal static class JournalReads
                 AnswerCodec.Encode(ProjectionReads.Events(query, view, end.LastOffset, items)),
             ReadProgress query => AnswerCodec.Encode(ProjectionReads.Progress(query, view, end.LastOffset)),
             ListStored query => AnswerCodec.Encode(ProjectionReads.List(query, view, items)),
+            ListHolders query => AnswerCodec.Encode(ProjectionReads.Holders(query, view, items)),
             ExportProjections query => AnswerCodec.Encode(ProjectionPairs.Read(query, view, items)),
             ReadView query => AnswerCodec.Encode(ViewAnswers.Read(query, view, end.LastOffset, items)),
             FindDeleted query => AnswerCodec.Encode(ViewAnswers.Search(query, view)),

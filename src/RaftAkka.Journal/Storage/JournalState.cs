@@ -36,6 +36,7 @@ internal sealed class JournalState
     private readonly MessageCommands _messages;
     private readonly PauseCommands _pauses;
     private readonly ProjectionCommands _projections;
+    private readonly ProjectionFeed _feed;
     private readonly KeptEvents _kept;
     private readonly ViewCommands _views;
     private readonly ViewPairs _viewPairs;
@@ -68,7 +69,8 @@ internal sealed class JournalState
         _keyCopies = new KeyCopies(state, Counters, ids, outcomes);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
         var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
-        _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
+        _feed = new ProjectionFeed(state, Counters, ProjectionTable, polls);
+        _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects, _feed);
         _pauses = new PauseCommands(state, _reminderTable, ProjectionTable, _projections);
         var holds = Holds = new HoldTable(state);
         var notices = new EraseNotices(state, holds);
@@ -77,7 +79,7 @@ internal sealed class JournalState
         _viewPairs = new ViewPairs(state, Counters, _importLock, holds, _kept);
         _erasures = new Erasures(
             state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _kept,
-            notices, erasePolls, outcomes, erasedKeys, Purges);
+            notices, erasePolls, outcomes, erasedKeys, Purges, _feed);
         _repeatedErases = new RepeatedErases(state, Counters, ids, _erasures);
         _catalog = new CatalogTable(state, Counters);
         _import = new ImportCommands(
@@ -103,6 +105,7 @@ internal sealed class JournalState
     /// <param name="now">Its time in the log, in ticks.</param>
     public JournalReply Apply(JournalCommand command, long now)
     {
+        _feed.BeginCommand(now);
         _snapshots.Expire(now);
         if (RefusalOf(command) is { } refusal) return refusal;
 
@@ -117,15 +120,16 @@ internal sealed class JournalState
     /// <inheritdoc cref="Losses.AddGap"/>
     public void OnLoss(long now, long? committed)
     {
+        var ticks = DateTime.UnixEpoch.Ticks + (Math.Min(now, Gaps.OffsetMax) * TimeSpan.TicksPerMicrosecond);
+        _feed.BeginCommand(ticks);
         _polls.OnOpened(Counters);
-        var (gap, moved) = _losses.AddGap(now, committed ?? Counters.LastOffset);
+        var (gap, moved) = _losses.AddGap(now, committed ?? Counters.LastOffset, _feed.OffsetsAfter);
         _projections.OnLoss(gap, moved);
         _views.OnLoss(gap);
         _repeatedErases.OnLoss();
         _reminderTable.EndCommand();
         Purges.OnFilesReplaced();
-        Purges.EndCommand(
-            DateTime.UnixEpoch.Ticks + (Math.Min(now, Gaps.OffsetMax) * TimeSpan.TicksPerMicrosecond));
+        Purges.EndCommand(ticks);
     }
 
     /// <summary>
@@ -135,6 +139,7 @@ internal sealed class JournalState
     public void OnRestored(LeaderCommand command)
     {
         Counters.RaiseLevel(RequestFrame.LevelOfCatalog);
+        _feed.BeginCommand(now: 0);   // It erases nothing before the loss.
         _catalog.Adopt();
         if (command.Kind == LeaderCommandKind.RepeatErase)
             BackedUpErases.Apply(command.Data, _repeatedErases, _erasedKeys);
@@ -218,7 +223,7 @@ internal sealed class JournalState
 
     private JournalReply Delete(DeleteEvents delete)
     {
-        var missed = new MissedEvents(_state, ProjectionTable, Slices.OfId(delete.Id.Span));
+        var missed = new UnhandledEvents(_state, Counters, ProjectionTable, Slices.OfId(delete.Id.Span), []);
         var reply = _events.Delete(delete, missed, _kept);
         missed.Store();
         return reply;

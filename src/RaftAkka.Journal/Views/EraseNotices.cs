@@ -10,8 +10,7 @@ namespace RaftAkka.Persistence.Views;
 /// </summary>
 internal sealed class EraseNotices(IStateWriter state, HoldTable holds)
 {
-    public static bool IsNotice(ReadOnlySpan<byte> record) =>
-        EventFields.OfRecord(record, out _).SequenceNr == 0;
+    public static bool IsNotice(ReadOnlySpan<byte> record) => EventFields.OfRecord(record, out _).IsNotice;
 
     public void Add(ReadOnlySpan<byte> id, long offset)
     {
@@ -21,13 +20,13 @@ internal sealed class EraseNotices(IStateWriter state, HoldTable holds)
 
         using var record = new Packer();
         EventFields.Write(record.Bytes(id), sequenceNr: 0, tags: [], content: []);
-        state.Put(ViewKeys.At(ViewKeys.Notices, offset), record.Written);
+        state.Put(Keys.At(ViewKeys.Notices, offset), record.Written);
         (ViewMarks.Read(state) with { LastErase = offset }).Write(state);
     }
 
     public void Drop(long through)
     {
-        var end = ViewKeys.At(ViewKeys.Notices, Keys.After(through));
+        var end = Keys.At(ViewKeys.Notices, Keys.After(through));
         using var last = state.Scan(ViewKeys.Notices, end, descending: true);
         if (!last.MoveNext()) return;
 

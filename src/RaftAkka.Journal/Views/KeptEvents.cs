@@ -41,7 +41,7 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
     public void Put(long offset, ReadOnlySpan<byte> record)
     {
         EventFields.OfRecord(record, out var id);
-        state.Put(ViewKeys.At(ViewKeys.Kept, offset), record);
+        state.Put(Keys.At(ViewKeys.Kept, offset), record);
         state.Put(IndexKey(ViewKeys.HashOf(id), offset), []);
     }
 
@@ -88,7 +88,7 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
     public JournalReply Release(ReleaseEvents release)
     {
         using var kept =
-            state.Scan(ViewKeys.At(ViewKeys.Kept, Keys.After(release.After)), ViewKeys.EndOf(ViewKeys.Kept));
+            state.Scan(Keys.At(ViewKeys.Kept, Keys.After(release.After)), ViewKeys.EndOf(ViewKeys.Kept));
         for (var keys = 0; kept.MoveNext(); keys += 2 + (kept.Value.Length / BytesPerKey))
         {
             var offset = Keys.Position(kept.Key);
@@ -102,7 +102,7 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
     }
 
     private static byte[] IndexKey(ReadOnlySpan<byte> hash, long offset) =>
-        ViewKeys.At([.. ViewKeys.KeptIndex, .. hash], offset);
+        Keys.At([.. ViewKeys.KeptIndex, .. hash], offset);
 
     private static IStateCursor ScanIndex(
         IStateReader view, ReadOnlySpan<byte> hash, long from, long before) =>
@@ -117,7 +117,7 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
 
     private void Delete(ReadOnlySpan<byte> hash, long offset)
     {
-        state.Delete(ViewKeys.At(ViewKeys.Kept, offset));
+        state.Delete(Keys.At(ViewKeys.Kept, offset));
         state.Delete(IndexKey(hash, offset));
     }
 }

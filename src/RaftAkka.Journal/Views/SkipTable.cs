@@ -48,7 +48,7 @@ internal sealed class SkipTable(IStateWriter state)
     /// <param name="now">The command's time, in ticks.</param>
     public JournalReply Skip(SkipViewEvent command, bool isAwaited, long now)
     {
-        if (state.Find(ViewKeys.At(ViewKeys.Notices, command.Offset)) is not null)
+        if (state.Find(Keys.At(ViewKeys.Notices, command.Offset)) is not null)
             return new SkipRefused(SkipObstacle.IsErase);
         if (FindEvent(state, command.Offset) is not { } record) return new SkipRefused(SkipObstacle.NoEvent);
 
@@ -99,11 +99,11 @@ internal sealed class SkipTable(IStateWriter state)
     public void RemoveAfter(long offset) => Remove(All().Where(one => Keys.Position(one.Key) > offset));
 
     private static byte[] KeyOf(ReadOnlySpan<byte> name, long offset) =>
-        ViewKeys.At(ViewKeys.Named(ViewKeys.Skips, name, []), offset);
+        Keys.At(ViewKeys.Named(ViewKeys.Skips, name, []), offset);
 
     private static byte[]? FindEvent(IStateReader view, long offset) =>
         view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset))
-        ?? view.Find(ViewKeys.At(ViewKeys.Kept, offset));
+        ?? view.Find(Keys.At(ViewKeys.Kept, offset));
 
     private ViewSkip? Find(byte[] key) => state.Find(key) is { } stored ? ViewSkip.Decode(stored) : null;
 

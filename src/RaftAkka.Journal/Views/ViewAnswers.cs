@@ -19,7 +19,8 @@ internal static class ViewAnswers
         if (Judge(query, state, last, marks) is var verdict and not FileVerdict.Valid) return new(verdict);
 
         var selection = ViewSelection.Decode(query.Selection.Span);
-        using var merged = new ViewItems(state, selection, query.After, last);
+        using var merged =
+            new EventFeed(state, selection.Tag, ViewKeys.Kept, ViewKeys.Notices, query.After, last);
         var (reached, passed) = (last, 0);
         while (reached == last && merged.MoveNext())
         {
@@ -96,62 +97,9 @@ internal static class ViewAnswers
 
         // While the hold lasts, only an erase removes an event, and only a purge removes a notice.
         var item = state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(file.Offset))
-            ?? state.Find(ViewKeys.At(ViewKeys.Kept, file.Offset))
-            ?? state.Find(ViewKeys.At(ViewKeys.Notices, file.Offset));
+            ?? state.Find(Keys.At(ViewKeys.Kept, file.Offset))
+            ?? state.Find(Keys.At(ViewKeys.Notices, file.Offset));
         var isSame = item is null ? marks.LastErase >= file.Offset : ViewPosition.HashOf(item) == file.Hash;
         return isSame ? FileVerdict.Valid : FileVerdict.OtherEvents;
-    }
-
-    /// <summary>Merges the events, the kept events and the notices by their offsets.</summary>
-    private sealed class ViewItems : IDisposable
-    {
-        private readonly List<IStateCursor> _cursors = [];
-        private readonly List<IStateCursor> _unended = [];
-        private readonly RecordReader _records;
-        private IStateCursor? _current;
-
-        public ViewItems(IStateReader state, ViewSelection selection, long after, long last)
-        {
-            _records = new RecordReader(state);
-            if (after == last) return;
-
-            try
-            {
-                Add(EventReads.Scan(state, selection.Source, selection.Tag, after, last));
-                Add(state.Scan(ViewKeys.At(ViewKeys.Kept, after + 1), ViewKeys.EndOf(ViewKeys.Kept)));
-                Add(state.Scan(ViewKeys.At(ViewKeys.Notices, after + 1), ViewKeys.EndOf(ViewKeys.Notices)));
-            }
-            catch
-            {
-                Dispose();
-                throw;
-            }
-        }
-
-        public long Offset => Keys.Position(_current!.Key);
-
-        // The key of a tag has no value.
-        public ReadOnlySpan<byte> Record => _current!.Value.IsEmpty ? _records.At(Offset) : _current.Value;
-
-        public bool MoveNext()
-        {
-            if (_current?.MoveNext() == false) _unended.Remove(_current);
-            _current = null;
-            foreach (var cursor in _unended)
-                if (_current is null || Keys.Position(cursor.Key) < Offset) _current = cursor;
-            return _current is not null;
-        }
-
-        public void Dispose()
-        {
-            _records.Dispose();
-            _cursors.ForEach(cursor => cursor.Dispose());
-        }
-
-        private void Add(IStateCursor cursor)
-        {
-            _cursors.Add(cursor);
-            if (cursor.MoveNext()) _unended.Add(cursor);
-        }
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 
 namespace RaftAkka.Persistence.Views;
@@ -46,14 +45,6 @@ internal static class ViewKeys
         key is [_, _, var length, .. var both] && length <= both.Length
             ? (both[..length].ToArray(), both[length..].ToArray())
             : throw new InvalidDataException("a key of a view is incomplete");
-
-    public static byte[] At(ReadOnlySpan<byte> prefix, long offset)
-    {
-        var key = new byte[prefix.Length + sizeof(long)];
-        prefix.CopyTo(key);
-        BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(prefix.Length), offset);
-        return key;
-    }
 
     /// <summary>Stands for an id in keys. Unlike the id's number, it is the same after an import.</summary>
     public static byte[] HashOf(ReadOnlySpan<byte> id) => SHA256.HashData(id)[..16];

@@ -40,6 +40,9 @@ internal static class CommandCheck
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportEvents { CommandIds: { } commandIds }) CheckCommandIds(commandIds);
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
+        if (command is ImportProjections { NeedsCatalog: false } plain
+            && ProjectionPairs.NeedsCatalog(plain.Pairs))
+            throw new InvalidDataException("a projection's state needs a later format than the request has");
         if (command is ProjectionCommand ofProjection) CheckProjection(ofProjection);
         if (command is ImportViews views) ViewPairs.Check(views.Pairs);
         if (command is ImportViews { HasSkips: false } early && ViewPairs.HasSkips(early.Pairs))
@@ -55,6 +58,7 @@ internal static class CommandCheck
         WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
         StoreLargeDecision or StoreAndErase => RepeatedHeaders.PackedBytesMax,
         EraseWithRecipients => JournalLimits.ChunkBytesMax,
+        ImportProjections { NeedsCatalog: true } => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
         WriteEvents or ImportProjections or StoreDecisions or ImportKeys or ChangeCatalog =>
             JournalLimits.WriteBytesMax,
         ChangeMessages or ImportMarks or ImportPauses => JournalLimits.WriteBytesMax,

@@ -39,7 +39,7 @@ internal static class EffectCodec
                     Write(fields, EffectCode.Fail, [], failure.Text.Span);
                     break;
                 case EditReminders edit:
-                    Write(fields, EffectCode.EditReminders, edit.Id.Span, edit.Edits.Span);
+                    Write(fields, EffectCode.EditReminders, edit.Id.Span, edit.Edits.Span, edit.Offset);
                     break;
                 default:
                     throw new ArgumentException($"{effect.GetType().Name} has no bytes.", nameof(effects));
@@ -82,7 +82,7 @@ internal static class EffectCodec
             EffectCode.Emit => new EmitEvent(name, value),
             EffectCode.Add => new AddToTotal(name, Amounts.Read(value.Span)),
             EffectCode.Skip => new RecordSkip(name, sequenceNr, value),
-            EffectCode.EditReminders => new EditReminders(name, value),
+            EffectCode.EditReminders => new EditReminders(name, value) { Offset = sequenceNr },
             _ => new RecordFailure(value),
         };
     }

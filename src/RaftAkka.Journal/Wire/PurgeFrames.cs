@@ -1,5 +1,6 @@
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -12,6 +13,7 @@ internal static class PurgeFrames
         ReadUnpurged => new(FrameKind.ReadUnpurged, Source.Id, default),
         ListMessagesOfErased list =>
             new(FrameKind.ListMessagesOfErased, Source.Id, default) { Data = list.From },
+        ListHolders list => new(FrameKind.ListHolders, Source.Id, default) { N1 = list.Through },
         _ => null,
     };
 
@@ -20,6 +22,7 @@ internal static class PurgeFrames
         FrameKind.EndPurge => new EndPurge(Revision: frame.N1, Began: frame.N2),
         FrameKind.ReadUnpurged => new ReadUnpurged(),
         FrameKind.ListMessagesOfErased => new ListMessagesOfErased(From: frame.Data),
+        FrameKind.ListHolders => new ListHolders(Through: frame.N1),
         _ => null,
     };
 }

@@ -151,7 +151,10 @@ internal static class RequestDecoder
         FrameKind.ListStored => new ListSkipped(frame.Name, frame.Data, CountMax: frame.N2),
         FrameKind.ReadSlices =>
             new ReadSlices(
-                frame.Name, Worker: frame.N3, Token: frame.N5, After: frame.N2, WantedBytes: frame.N1),
+                frame.Name, Worker: frame.N3, Token: frame.N5, After: frame.N2, WantedBytes: frame.N1)
+            {
+                TakesNotices = frame.N4 > 0,
+            },
         FrameKind.PollSlices =>
             new PollSlices(
                 frame.Name, Worker: frame.N3, Token: frame.N5, After: frame.N2, WantedBytes: frame.N1),
@@ -166,7 +169,10 @@ internal static class RequestDecoder
             CommandIds = frame.CommandIds,
         },
         FrameKind.ChangeReminders => new ImportReminders(frame.Edits),
-        FrameKind.ImportProjections => new ImportProjections(new PairPage(frame.Data)),
+        FrameKind.ImportProjections => new ImportProjections(new PairPage(frame.Data))
+        {
+            NeedsCatalog = frame.Level == RequestFrame.LevelOfCatalog,
+        },
         FrameKind.EndImport => new EndImport(LastOffset: frame.N1),
         FrameKind.ReadImported => new ReadImported(OfRead(frame)),
         FrameKind.ExportCommandIds => new ExportCommandIds(After: frame.N1),

@@ -199,7 +199,7 @@ internal static class RequestEncoder
         ListProjections list => OfList(list, default, EffectCode.Emit),
         ListTotals list => OfList(list, list.Name, EffectCode.Add),
         ListSkipped list => OfList(list, list.Name, EffectCode.Skip),
-        ReadSlices read => OfSlices(FrameKind.ReadSlices, read),
+        ReadSlices read => OfSlices(FrameKind.ReadSlices, read) with { N4 = read.TakesNotices ? 1 : 0 },
         PollSlices poll => OfSlices(FrameKind.PollSlices, poll),
         _ => null,
     };
@@ -227,7 +227,11 @@ internal static class RequestEncoder
             Data = import.Items,
         },
         ImportReminders import => WithEdits(OfAll(FrameKind.ChangeReminders), import.Edits),
-        ImportProjections import => OfAll(FrameKind.ImportProjections) with { Data = import.Pairs.Bytes },
+        ImportProjections import => OfAll(FrameKind.ImportProjections) with
+        {
+            Level = import.NeedsCatalog ? RequestFrame.LevelOfCatalog : default,
+            Data = import.Pairs.Bytes,
+        },
         EndImport end => OfAll(FrameKind.EndImport) with { N1 = end.LastOffset },
         ReadImported imported => OfRead(imported.Read) with { Kind = FrameKind.ReadImported },
         ExportCommandIds export => OfAll(FrameKind.ExportCommandIds) with { N1 = export.After },

@@ -99,6 +99,7 @@ internal enum FrameKind
     EndPurge = 130,
     ReadUnpurged = 131,
     ListMessagesOfErased = 132,
+    ListHolders = 141,
 }
 
 /// <summary>
@@ -196,7 +197,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var hasIds = level == LevelOfCommandIds && MayHaveCommandIds(kind);
         var hasLevel = level == LevelOf(kind) || (level == 2 && HasContentLevel(kind)) || hasIds
             || (level, kind) is (LevelOfHeaders or LevelOfCatalog, FrameKind.StoreDecisions)
-            || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews)
+            || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews or FrameKind.ImportProjections)
             || (level, kind, source) is (LevelOfCatalog, FrameKind.ChangeReminders, Source.All);
 
         // Later clients recognize a server that lacks a query by these words, too.

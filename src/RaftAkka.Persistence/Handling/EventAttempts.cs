@@ -43,7 +43,9 @@ internal sealed class EventAttempts(HandlerPlan plan)
 
         _attempts++;
         var details = $"{failed}, whose attempt {_attempts} has failed: {ProjectionText.MessageOf(error)}";
-        if (_attempts >= plan.AttemptsMax)
+
+        // A skipped notice would silently leave the erased id in an outside table.
+        if (_attempts >= plan.AttemptsMax && !failed.IsNotice)
         {
             Warn(error, $"skips {details}");
             return SkipOf(failed, error);

@@ -1,7 +1,6 @@
 using System.Text;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
-using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Handling;
 
@@ -17,6 +16,9 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 
     public long SequenceNr => EventFields.OfRecord(Record.Span, out _).SequenceNr;
 
+    /// <summary>Whether this is no event, but the notice of its id's erase.</summary>
+    public bool IsNotice => EventFields.OfRecord(Record.Span, out _).IsNotice;
+
     /// <summary>A copy of the persistence id, in UTF-8.</summary>
     public byte[] ReadId()
     {
@@ -26,7 +28,7 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 
     /// <summary>Names the event in one short line, for the log and the status.</summary>
     public override string ToString() =>
-        $"{(EraseNotices.IsNotice(Record.Span) ? "the erase" : $"event {SequenceNr}")} of "
+        $"{(IsNotice ? "the erase" : $"event {SequenceNr}")} of "
         + $"\"{ProjectionText.Line(Encoding.UTF8.GetString(ReadId()), ShownIdBytesMax)}\" at offset {Offset}";
 }
 

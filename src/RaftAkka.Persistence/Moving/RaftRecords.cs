@@ -151,7 +151,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             if (marks.Length > 0) Execute(new ImportMarks(new PairPage(marks.ToArray())));
             marks.Clear();
             if (edits > 0) Execute(new ImportReminders(reminders.ToArray()));
-            if (projections.Length > 0) Execute(new ImportProjections(new PairPage(projections.ToArray())));
+            if (projections.Length > 0 && new PairPage(projections.ToArray()) is var pairs)
+                Execute(new ImportProjections(pairs) { NeedsCatalog = ProjectionPairs.NeedsCatalog(pairs) });
             if (views.Length > 0 && new PairPage(views.ToArray()) is var page)
                 Execute(
                     new ImportViews(page, Random.Shared.NextInt64()) { HasSkips = ViewPairs.HasSkips(page) });
@@ -189,7 +190,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         else if (record is RawProjection pair)
         {
             ProjectionPairs.Check(new PairPage(item.Bytes(pair.Key).Bytes(pair.Value).WrittenMemory));
-            limit -= BatchBytes;
+            limit += ProjectionFeed.Owns(pair.Key) ? 2 * JournalLimits.IdBytesMax : -BatchBytes;
         }
         else if (record is RawAggregate aggregate)
         {

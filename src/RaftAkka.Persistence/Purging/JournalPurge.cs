@@ -29,7 +29,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private Start? _start;
     private Pass? _last;
 
-    /// <summary>How long to wait for views and pending messages; null for the client's timeout.</summary>
+    /// <summary>How long to wait for each kind of holder; null for the client's timeout.</summary>
     public TimeSpan? Patience { get; init; }
 
     /// <exception cref="PurgeFailedException">Something may still have deleted data.</exception>
@@ -49,13 +49,15 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         List<string> messages = _start.Erases is { Revision: > 0 }
             ? await MessageHolders.ExplainAsync(journal, patience, token).ConfigureAwait(false)
             : [];
+        var projections = await ProjectionHolders.ExplainAsync(journal, _start.LastOffset, patience, token)
+            .ConfigureAwait(false);
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);
-        var pass = new Pass(leader.LastIndex, HasViews: views is not [], HasMessages: messages is not []);
+        var pass = new Pass(leader.LastIndex, views is not [], messages is not [], projections.Count);
         _last = _last?.Next(pass) ?? pass;
 
         var (servers, haveAnswered) =
             await PurgeServersAsync(leader, _last.Through, onPurged, token).ConfigureAwait(false);
-        if ((List<string>)[.. views, .. messages, .. servers] is [_, ..] holders)
+        if ((List<string>)[.. views, .. messages, .. projections, .. servers] is [_, ..] holders)
             throw new PurgeFailedException(
                 $"The purge is incomplete. These may still have deleted data:\n{string.Join('\n', holders)}\n"
                 + $"Purge again when that is resolved.{(pass.HasViews ? ViewAdvice : "")}")
@@ -158,11 +160,12 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private sealed record Start(long Time, Unpurged? Erases, long LastOffset);
 
     /// <summary>The entry through which a run purges the servers, and what their state still keeps.</summary>
-    private sealed record Pass(LogIndex Through, bool HasViews, bool HasMessages)
+    private sealed record Pass(LogIndex Through, bool HasViews, bool HasMessages, int Projections)
     {
         // A later entry makes every server rewrite its state again, which only pays once a holder is gone.
-        public Pass Next(Pass now) => (HasViews && !now.HasViews) || (HasMessages && !now.HasMessages)
-            ? now
-            : now with { Through = Through };
+        public Pass Next(Pass now) =>
+            (HasViews && !now.HasViews) || (HasMessages && !now.HasMessages) || now.Projections < Projections
+                ? now
+                : now with { Through = Through };
     }
 }

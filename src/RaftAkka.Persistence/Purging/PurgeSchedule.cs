@@ -71,8 +71,8 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
         lock (_lock)
             return AgeOf(waiting) is { } age && age > within
                 ? $"A purge is overdue: data that was erased {JournalFindings.Age(age.Ticks)} ago may still "
-                    + "be on a disk. The leader retries, and its log names each server, view or message that "
-                    + $"has the data, with its command (event {(int)LogId.PurgeIncomplete}). "
+                    + "be on a disk. The leader retries, and its log names each server, view, projection or "
+                    + $"message that has the data, with its command (event {(int)LogId.PurgeIncomplete}). "
                     + "'raftakka-journal purge' names them too."
                 : null;
     }

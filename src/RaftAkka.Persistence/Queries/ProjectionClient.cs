@@ -226,7 +226,7 @@ public class ProjectionClient
             record.Owners.Length,
             record.IsPaused, offset, last,
             TimeSpan.FromTicks(offset == last ? 0 : Math.Max(DateTime.UtcNow.Ticks - ticks, 1)),
-            record.Skipped, record.Deleted,
+            record.Skipped,
             [.. from owner in record.Owners
                 where !owner.Failure.IsEmpty
                 select Encoding.UTF8.GetString(owner.Failure.Span)])

@@ -9,14 +9,13 @@ namespace RaftAkka.Persistence.Queries;
 /// <param name="LastOffset">The journal's last offset, which equals <c>Offset</c> at the end.</param>
 /// <param name="Lag">The age of the oldest event that it has not handled; zero at the end.</param>
 /// <param name="Skipped">The number of events that it has skipped since its last reset.</param>
-/// <param name="Deleted">The number of events that were deleted or erased before it had passed them.</param>
 /// <param name="Failures">
 /// For each worker that retries an event, that event and its last error. For one that is otherwise stuck at
 /// an event, as in a handler that runs long, a sentence.
 /// </param>
 public sealed record ProjectionStatus(
     string Name, string? Tag, int Workers, bool IsPaused, long Offset, long LastOffset, TimeSpan Lag,
-    long Skipped, long Deleted, IReadOnlyList<string> Failures)
+    long Skipped, IReadOnlyList<string> Failures)
 {
     /// <inheritdoc cref="Projections.ProjectionRecord.HasLoss"/>
     internal bool HasLoss { get; init; }

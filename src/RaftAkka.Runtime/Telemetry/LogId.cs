@@ -177,7 +177,6 @@ internal enum LogId
     EventClassMissing = 1404, // A projection or a view passes over events whose class this process lacks.
     ProjectionCannotRun = 1410, // A projection cannot run, and waits.
     ProjectionRestarts = 1411, // A projection's worker starts again from its stored offset.
-    ProjectionMissedEvents = 1412, // Events were deleted or erased before a projection had passed them.
     OffsetNotStored = 1414, // A projection's worker waits to store its offset.
     ProjectionWaits = 1415, // A projection waits at an event that another instance's release may handle.
     ViewCannotRun = 1420, // A view cannot run, and waits.

@@ -12,7 +12,7 @@ public sealed class OverviewTests
     private static readonly JournalSurvey Quiet = new(Now, new([], IsComplete: true), [], []);
 
     private static readonly ProjectionStatus Late =
-        new("sales", null, 1, IsPaused: false, 6, 12, TimeSpan.FromMinutes(5), 0, 0, []);
+        new("sales", null, 1, IsPaused: false, 6, 12, TimeSpan.FromMinutes(5), 0, []);
 
     [Fact]
     public void One_cause_is_one_entry_with_the_words_of_each_instance_in_its_details()

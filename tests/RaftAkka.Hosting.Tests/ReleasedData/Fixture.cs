@@ -1,13 +1,14 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using RaftAkka.Compatibility;
 using RaftAkka.Hosting.Tests.ReleasedData.Entities;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
 /// <summary>A temporary copy of what a release wrote: see <see cref="FixtureWriter"/>.</summary>
-internal sealed class Fixture(string root, ClientView told, Scenario scenario) : IDisposable
+internal sealed partial class Fixture(string root, ClientView told, Scenario scenario) : IDisposable
 {
     private static readonly string Data = Path.Combine(AppContext.BaseDirectory, "released-data");
 
@@ -89,8 +90,12 @@ internal sealed class Fixture(string root, ClientView told, Scenario scenario) :
         return folder;
     }
 
+    // Up to 0.8.0, the status of a projection also counted the events that it had missed.
     private static ClientView ReadTold(string release, string name) => JsonSerializer.Deserialize<ClientView>(
-        File.ReadAllText(Path.Combine(Data, release, $"{name}.json")))!;
+        MissedEvents().Replace(File.ReadAllText(Path.Combine(Data, release, $"{name}.json")), ""))!;
+
+    [GeneratedRegex(@"(?<= skipped), \d+ deleted")]
+    private static partial Regex MissedEvents();
 
     // A scenario that only an earlier release has is one of the store.
     private static Scenario ScenarioOf(string name) =>

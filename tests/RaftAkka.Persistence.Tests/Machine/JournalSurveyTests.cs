@@ -119,7 +119,7 @@ public sealed class JournalSurveyTests : IDisposable
         var copy = new CopyReport("host:/secret", default) { Time = Start.UtcTicks, Failure = "secret" };
         var survey = new JournalSurvey(
             Start, new([new(1, [message])], IsComplete: true),
-            [new("sales", "secret", 1, false, 6, 12, TimeSpan.FromSeconds(81), 0, 0, ["secret"])],
+            [new("sales", "secret", 1, false, 6, 12, TimeSpan.FromSeconds(81), 0, ["secret"])],
             [new ListedCopy("orders", "0123456789ab", copy)]);
 
         var findings = JournalFindings.Of(survey).ToList();
@@ -147,7 +147,7 @@ public sealed class JournalSurveyTests : IDisposable
     public void A_short_lag_and_the_failure_of_a_stopped_copy_are_no_problems()
     {
         var stopped = new CopyReport("host:/views", default) { Time = 0, Failure = "The disk is full." };
-        var behind = new ProjectionStatus("sales", null, 1, false, 6, 12, TimeSpan.FromSeconds(5), 0, 0, []);
+        var behind = new ProjectionStatus("sales", null, 1, false, 6, 12, TimeSpan.FromSeconds(5), 0, []);
         var survey =
             new JournalSurvey(Start, new([], true), [behind], [new("orders", "0123456789ab", stopped)]);
 

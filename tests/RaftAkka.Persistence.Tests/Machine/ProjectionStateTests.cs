@@ -149,7 +149,7 @@ public sealed class ProjectionStateTests : IDisposable
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_delete_or_an_erase_ahead_of_a_projection_is_counted(bool erases)
+    public async Task Below_level_7_a_delete_or_an_erase_ahead_of_a_projection_is_counted(bool erases)
     {
         Array.ForEach([1, 2, 3], number => Write("a", number));
         _journal.Apply(WriteOf("a", 3, (4, 20, ["other"])));
@@ -159,8 +159,8 @@ public sealed class ProjectionStateTests : IDisposable
 
         _journal.Apply(erases ? new EraseId(Name("a")) : new DeleteEvents(Name("a"), 4));
 
-        var status = await Client.GetStatusAsync("p");
-        Assert.Equal((2, status.LastOffset), (status.Deleted, status.Offset));
+        var progress = (await Client.ReadAsync(P, default))!;
+        Assert.Equal((2, progress.LastOffset), (progress.Record.Deleted, progress.Offset));
     }
 
     [Fact]

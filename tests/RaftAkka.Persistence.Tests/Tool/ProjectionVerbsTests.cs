@@ -22,7 +22,7 @@ public sealed class ProjectionVerbsTests
         await application.WriteAsync("a", new Tagged(1, ["t"]), new Tagged(2, ["t"]));
         foreach (var command in SkipTheFirstEvent()) await application.Client.ExecuteAsync(command);
 
-        Assert.Matches("^sales\tt\tfailing\t1\t1\t[0-9.]+\t1\t0\tno database$", await LineAsync("list"));
+        Assert.Matches("^sales\tt\tfailing\t1\t1\t[0-9.]+\t1\tno database$", await LineAsync("list"));
         Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
         var terminal = new JournalTool("--seed", address) { IsPatient = true, IsTerminal = true };
         var table = await terminal.LinesAsync("projections", "list");
@@ -39,7 +39,7 @@ public sealed class ProjectionVerbsTests
         await LineAsync("reset", "sales", "--after", "end");
         await LineAsync("reset", "sales", "--after", "END", "--timeout", "2 Minutes");
         Assert.Equal("The projection 'sales' is paused.", await LineAsync("pause", "sales"));
-        Assert.Equal("sales\tt\tpaused\t1\t2\t0\t0\t0\t", await LineAsync("list"));
+        Assert.Equal("sales\tt\tpaused\t1\t2\t0\t0\t", await LineAsync("list"));
         await LineAsync("resume", "sales");
         Assert.Contains("\"state\":\"current\"", await LineAsync("list", "--json"));
 

@@ -3,6 +3,7 @@ using RaftAkka.Client;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -88,6 +89,29 @@ public sealed class AutomaticPurgeTests : IDisposable
         await AwaitHealthAsync(copy.Application.Client, isOverdue: true);
 
         await messages.DropAsync(late.Recipient, late.Key);
+
+        await AwaitHealthAsync(copy.Application.Client, isOverdue: false);
+        Assert.Empty(KindsOfFilesWithSecret());
+    }
+
+    [Fact]
+    public async Task A_paused_projection_is_named_and_its_bytes_go_once_it_has_passed_them()
+    {
+        await using var copy = Copy(Soon);
+        var (journal, name) = (new JournalClient(copy.Application.Client), "sales"u8.ToArray());
+        await journal.ExecuteAsync(new RegisterProjection(name, default, Workers: 1), default);
+        await journal.ExecuteAsync(new PauseProjection(name), default);
+        await copy.BookAsync(Secret, 1);
+        await copy.Journal.EraseAsync(Secret);
+
+        var failed = await Assert.ThrowsAsync<PurgeFailedException>(() => copy.Journal.PurgeAsync());
+
+        Assert.Contains("projections resume sales", failed.Message, StringComparison.Ordinal);
+        await AwaitHealthAsync(copy.Application.Client, isOverdue: true);
+
+        await journal.ExecuteAsync(new ResumeProjection(name), default);
+        await journal.ExecuteAsync(new ClaimSlices(name, Worker: 0, Token: 1, default), default);
+        await journal.ExecuteAsync(new StoreOffset(name, Worker: 0, Token: 1, Offset: 2, []), default);
 
         await AwaitHealthAsync(copy.Application.Client, isOverdue: false);
         Assert.Empty(KindsOfFilesWithSecret());

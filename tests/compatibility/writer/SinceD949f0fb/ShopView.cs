@@ -75,7 +75,7 @@ internal sealed class ShopView(JournalApplication application)
         _view["projections"] =
         [
             .. all.Select(one => $"{one.Name} of {one.Tag ?? "all"}: {one.Workers} workers, offset "
-                + $"{one.Offset}, paused {one.IsPaused}, {one.Skipped} skipped, {one.Deleted} deleted"),
+                + $"{one.Offset}, paused {one.IsPaused}, {one.Skipped} skipped"),
         ];
         _view[Failures] = [.. all.SelectMany(one => one.Failures.Select(text => $"{one.Name}: {text}"))];
         foreach (var name in all.Select(one => one.Name))
