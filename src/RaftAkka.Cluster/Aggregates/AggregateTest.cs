@@ -177,7 +177,8 @@ public sealed class AggregateTest<TState>
         var headers = fired is null ? Headers : _headersOfReminders[fired];
         var inherited = HeaderCodec.Encode(headers);
         var steps = await RunAsync(kind, input, headers, sender).ConfigureAwait(false);
-        var plan = new DecisionPlan(steps, new(_self, _self.EntityId!, _decisions + 1, Now), RecipientOf);
+        var origin = new DecisionOrigin(_self, _self.EntityId!, _decisions + 1, Now, inherited.Length);
+        var plan = new DecisionPlan(steps, origin, RecipientOf);
         var after = plan.Refusal is null ? After(plan.Events) : State;
         var answer = plan.Answer?.From(after, VersionAfter(plan.Events.Count));
 

@@ -11,8 +11,9 @@ namespace RaftAkka.Cluster.Aggregates;
 /// <param name="PersistenceId">That of its aggregate.</param>
 /// <param name="Revision">The number that the decision would have.</param>
 /// <param name="Now">The time that the handler has got.</param>
+/// <param name="HeaderBytes">The stored size of its input's headers.</param>
 internal readonly record struct DecisionOrigin(
-    Recipient Self, string PersistenceId, long Revision, DateTimeOffset Now);
+    Recipient Self, string PersistenceId, long Revision, DateTimeOffset Now, int HeaderBytes);
 
 /// <summary>
 /// What the steps of a handler mean. It makes each check that needs no serializer, for production and for
@@ -56,6 +57,7 @@ internal sealed class DecisionPlan
         }
 
         RequireCounts();
+        RequireFewCopies(Headers?.Length ?? origin.HeaderBytes, Events.Count + Changes.Count);
         foreach (var change in Changes)
         {
             ReminderEdits.RequireValid(change, origin.Now);
@@ -84,6 +86,15 @@ internal sealed class DecisionPlan
             ? step
             : throw new ArgumentException(
                 $"The refusal has {bytes} bytes; the limit is {AnswerBytesMax}. Shorten its reason.");
+
+    // A write has the headers once, but each server stores all copies in one step.
+    private static void RequireFewCopies(int headerBytes, long copies)
+    {
+        if (copies * headerBytes > JournalLimits.HeaderCopiesBytesMax)
+            throw new ArgumentException(
+                $"The decision copies headers of {headerBytes} bytes to {copies} events and messages; the "
+                + "limit of all copies is 32 MiB. Split the decision, or shorten them with WithHeaders.");
+    }
 
     private void RequireCounts()
     {

@@ -50,7 +50,7 @@ internal sealed class Lane(Pace pace)
     private long _nextInvitation;
     private long _nextBeginning;
 
-    public Pace Pace { get; set; } = pace;
+    public Pace Pace { get; private set; } = pace;
 
     public long Waiting { get; set; }
 
@@ -82,6 +82,13 @@ internal sealed class Lane(Pace pace)
     public Packer WriteTo(Packer fields) => Pace.WriteTo(fields)
         .Number(_nextInvitation).Number(_nextBeginning).Number(Waiting).Number(Active).Number(FirstTurn)
         .Number(ClaimTime);
+
+    /// <summary>It also ends the wait for a clock that was ahead, or for a rate that was lower.</summary>
+    public void SetPace(Pace next, QueueTime time)
+    {
+        Pace = next;
+        ClaimTime = Math.Min(ClaimTime, time.After(Math.Max(next.Interval, InvitationStep)));
+    }
 
     public bool IsIdle(QueueTime time) => Waiting + Active == 0 && _nextBeginning <= time.OfLeader;
 

@@ -229,7 +229,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         var queue = table.Open(message.Queue);
         queue.Lanes.RemoveAll(other => other.Pace.Name != pace.Name && other.IsIdle(time));
         if (queue.FindLane(pace.Name) is not { } lane) queue.Lanes.Add(lane = Lane.Open(pace, time));
-        lane.Pace = pace;
+        lane.SetPace(pace, time);
         return lane;
     }
 

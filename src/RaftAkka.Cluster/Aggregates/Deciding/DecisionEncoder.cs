@@ -55,11 +55,11 @@ internal readonly struct DecisionEncoder(
             return new Proposal(OutcomeOf(work, (AnswerStep)steps[0], before), before);
 
         var origin = new DecisionOrigin(
-            services.Type.RecipientOf(id), _persistenceId, before.Revision + 1, handlerTime);
+            services.Type.RecipientOf(id), _persistenceId, before.Revision + 1, handlerTime,
+            work.Headers.Length);
         var plan = new DecisionPlan(steps, origin, RecipientOf);
         var (events, changes) = (plan.Events, plan.Changes);
         var headers = plan.Headers is null ? work.Headers : plan.Headers;
-        RequireFewCopies(headers, events.Count + changes.Count);
         foreach (var one in events) services.Instance.Values.RequireNoIgnoredValue(one);
 
         var (encoded, state) =
@@ -88,15 +88,6 @@ internal readonly struct DecisionEncoder(
             HasLanes = hasLanes,
             Repeated = bytes.Length > JournalLimits.WriteBytesMax ? headers.ToArray() : null,
         };
-    }
-
-    // A write has the headers once, but each server stores all copies in one step.
-    private static void RequireFewCopies(ReadOnlySpan<byte> headers, long copies)
-    {
-        if (copies * headers.Length > JournalLimits.HeaderCopiesBytesMax)
-            throw new ArgumentException(
-                $"The decision copies headers of {headers.Length} bytes to {copies} events and messages; the "
-                + "limit of all copies is 32 MiB. Split the decision, or shorten them with WithHeaders.");
     }
 
     private byte[] BytesOf(Work work, StoredDecision decision, int headerBytes)
@@ -152,7 +143,7 @@ internal readonly struct DecisionEncoder(
     // Claims would otherwise move each paced message into its lane, and hold up other messages and writes.
     private byte[]? WithLanes(byte[] encoded, List<ReminderChange> changes)
     {
-        if (changes is [] || !services.Instance.HasLanes) return null;
+        if (changes is [] || services.Instance.HasLanes.IsEmpty) return null;
 
         var paces = changes.ConvertAll(PaceOf);
         if (paces.TrueForAll(pace => pace is null)) return null;
@@ -165,7 +156,7 @@ internal readonly struct DecisionEncoder(
 
     private Pace? PaceOf(ReminderChange change) =>
         change.Message is { } message && MessageKeys.IsMessage(change.Key)
-        && TypeOf(change.Target) is { } recipient
+        && TypeOf(change.Target) is { } recipient && services.Instance.HasLanes.GetValueOrDefault(recipient)
             ? services.Instance.PaceOf(recipient, message.GetType())
             : null;
 

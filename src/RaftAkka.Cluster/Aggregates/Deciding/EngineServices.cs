@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client;
@@ -50,8 +51,11 @@ internal sealed record InstanceServices(
     /// <summary>Null if the application gives its commands no headers.</summary>
     public HeaderSource? Headers { get; init; }
 
-    /// <summary>Whether the journal has taken a report about messages, which needs feature level 7.</summary>
-    public bool HasLanes { get; set; }
+    /// <summary>
+    /// True for each class that this instance delivers to, once the journal has taken a report about its
+    /// messages. That needs feature level 7, as lanes do.
+    /// </summary>
+    public ConcurrentDictionary<AggregateType, bool> HasLanes { get; } = new();
 
     /// <summary>Null unless that class limits that type of message.</summary>
     public Pace? PaceOf(AggregateType recipient, Type message) =>
@@ -69,7 +73,7 @@ internal sealed class EngineServices
         Warnings = new Warnings(instance.Log, Scheduler);
         Metrics = new AggregateMetrics(instance.SystemName, type.Name);
         FailingMessages = new FailingMessages(Journal);
-        Reports = new MessageReports(instance, Attempts);
+        Reports = new MessageReports(type, instance, Attempts);
         var code = instance.Code.IdOf(type, instance.Log);
         Storing = new(type, code, Journal, instance.Events, Scheduler, Warnings);
         Snapshots = new SnapshotWriter(Storing);

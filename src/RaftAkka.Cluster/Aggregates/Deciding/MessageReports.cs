@@ -22,7 +22,7 @@ internal enum ReportResult
 }
 
 /// <summary>Tells the journal how the runs of one class's messages begin and end. Thread-safe.</summary>
-internal sealed class MessageReports(InstanceServices instance, MessageAttempts attempts)
+internal sealed class MessageReports(AggregateType type, InstanceServices instance, MessageAttempts attempts)
 {
     // The journal takes a run without an end for a crash, so the end outlasts an outage of some minutes.
     private const int RepeatsMax = 600;
@@ -61,7 +61,7 @@ internal sealed class MessageReports(InstanceServices instance, MessageAttempts 
                 IgnoresLeaderClock = instance.HasTestClock(),
             };
             var reply = await instance.Journal.ExecuteAsync(command, default).ConfigureAwait(false);
-            instance.HasLanes = true;
+            instance.HasLanes[type] = true;
             return reply switch
             {
                 RemindersChanged { Found: var found } when found == edits.Count => ReportResult.Applied,
@@ -71,7 +71,7 @@ internal sealed class MessageReports(InstanceServices instance, MessageAttempts 
         }
         catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent && !instance.IsStopping())
         {
-            instance.HasLanes = false;
+            instance.HasLanes[type] = false;
             Volatile.Write(ref _unsupportedUntil, (instance.Scheduler.Now + RefusalMemory).Ticks);
             return ReportResult.Unsupported;
         }

@@ -111,6 +111,38 @@ public sealed class PacingTests : BankTest
     }
 
     [Fact]
+    public void New_messages_do_not_wait_for_the_next_slot_of_a_former_lower_limit()
+    {
+        Options.Limit<CheckedCredit>(perSecond: 0.001);
+        Pay("show", ["ann"], isChecked: true);
+        Pass(seconds: 1);
+        Options.Limit<CheckedCredit>(perSecond: 100);
+
+        Pay("show", Buyers(10), isChecked: true);
+        Pass(seconds: 1);
+
+        Assert.Equal(11, Checks.Count);
+    }
+
+    [Fact]
+    public void New_messages_do_not_wait_for_the_slot_of_a_clock_that_was_a_day_ahead()
+    {
+        Options.Limit<CheckedCredit>(perSecond: 100);
+        LeaderSkew = TimeSpan.FromDays(1);
+        Start(LeaderSkew.TotalSeconds);
+        Pay("show", ["ann"], isChecked: true);
+        Pass(seconds: 1);
+        LeaderSkew = TimeSpan.Zero;
+        Restart(crashes: false);
+        Pass(seconds: 1);
+
+        Pay("show", Buyers(10), isChecked: true);
+        Pass(seconds: 1);
+
+        Assert.Equal(11, Checks.Count);
+    }
+
+    [Fact]
     public void A_decision_names_no_lane_before_the_journal_has_taken_a_report()
     {
         Options.Limit<CheckedCredit>(perSecond: 100);

@@ -205,6 +205,20 @@ public sealed class HeaderTests : CartTest
     }
 
     [Fact]
+    public async Task A_unit_test_refuses_that_decision_too()
+    {
+        var test = new AggregateTest<Contents>(() => new Cart())
+        {
+            Headers = new() { ["user"] = new string('a', 1020) },
+        };
+
+        var failure =
+            await Assert.ThrowsAsync<ArgumentException>(() => test.ExecuteAsync(new Spill(Events: 33_000)));
+
+        Assert.Contains("32 MiB", failure.Message);
+    }
+
+    [Fact]
     public void A_decision_that_needs_the_new_write_shares_it_with_no_other()
     {
         As(new string('a', 1020));
