@@ -63,8 +63,8 @@ internal abstract class ClaimLoop(
                 if (!_isFailing && !stop.IsCancellationRequested && !ReleaseRefusedException.HasCaused(e))
                     log.Warning(
                         LogId.RemindersWait,
-                        "The reminders of {0} wait, and this node keeps trying: {1}", MessageText.Line(queue),
-                        MessageText.Line(e.Message));
+                        "The messages and reminders of {0} wait, and this node keeps trying: {1}",
+                        MessageText.Line(queue), MessageText.Line(e.Message));
                 _isFailing = true;
             }
 

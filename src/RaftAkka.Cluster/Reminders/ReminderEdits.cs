@@ -53,7 +53,7 @@ internal sealed class ReminderEdits(
     }
 
     private static ArgumentException TooMany(int count) => new(
-        $"Too many reminders: the first {count} changes exceed the limit of one call, which is "
+        $"Too many reminders or messages: the first {count} exceed the limit of one call, which is "
         + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
 
     private static void RequireTimes(ReminderChange change, DateTimeOffset now)

@@ -14,8 +14,9 @@ public sealed class ReminderRefusedException(string message) : Exception(message
     internal static Exception Of(JournalRefusal refusal) => refusal switch
     {
         TooManyReminders full => new ReminderRefusedException(
-            $"Too many reminders: {Describe(full.Queue)} has {full.Count}, and these would exceed "
-            + "max-pending. Nothing was stored. Cancel some, or raise akka.raft-reminders.max-pending."),
+            $"Too many reminders and messages: {Describe(full.Queue)} has {full.Count}, and these would "
+            + "exceed max-pending. Nothing was stored. Let some arrive, cancel reminders, or raise "
+            + "akka.raft-reminders.max-pending."),
         UnknownRecipient unknown => new ReminderRefusedException(
             $"Unknown recipient: no node with reminders has had {Describe(unknown.Queue)} yet. Nothing was "
             + "stored. Check the name, and first start its shard region, or give the actor that name with "
