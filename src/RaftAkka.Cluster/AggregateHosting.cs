@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Projections;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Catalog;
@@ -37,6 +38,7 @@ public static class AggregateHosting
         added.Check(earlier);
         if (earlier is [])
             services.AddSingleton<AggregateHost>().AddSingleton<HostStart>()
+                .AddSingleton<IAggregateRecipients>(provider => provider.GetRequiredService<AggregateHost>())
                 .AddSingleton<IDeclaredPart, DeclaredAggregates>()
                 .AddHostedService(provider => provider.GetRequiredService<HostStart>())
                 .AddHealthChecks().AddCheck<AggregateHealth>(AggregateHealth.Name);

@@ -20,6 +20,11 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         DefaultValueFactory = _ => "0",
     };
 
+    private readonly Option<bool> _repeat = new("--repeat-effects")
+    {
+        Description = "Store the emitted events, reminders and messages of all events again.",
+    };
+
     private readonly Argument<string> _offset = new("OFFSET") { Description = "The event's offset." };
 
     private readonly Option<string> _prefix = new("--prefix")
@@ -35,12 +40,13 @@ internal sealed class ProjectionVerbs(ToolConsole console)
     {
         var reset = Change(
             "reset", "reset", "Restarts a projection from the beginning, or from the offset in --after. The "
-                + "projection's running totals and its list of skipped events are deleted. If the "
-                + "projection's handler emits new events into the journal, it emits them again for each "
-                + "event that it handles a second time.",
-            (run, client, name) =>
-                client.ResetAsync(name, Offset(run.Line.GetRequiredValue(_after)), run.Stop));
+                + "projection's running totals and its list of skipped events are deleted. The journal "
+                + "stores emitted events, reminders and messages only for the events that the handler has "
+                + "never handled, such as the skipped ones.",
+            (run, client, name) => client.ResetAsync(
+                name, run.Line.GetValue(_repeat), Offset(run.Line.GetRequiredValue(_after)), run.Stop));
         reset.Add(_after);
+        reset.Add(_repeat);
         var skip = Named(
             "skip", "Skips the event at which a projection is stuck. To find that event's offset, run "
                 + "'projections list'. The handler that is running for the event is canceled, and the event "

@@ -289,7 +289,7 @@ internal sealed class JournalInvariants
 
     private void CheckProjections()
     {
-        var owned = 0;
+        var owned = _state.Find(Keys.SentByProjections) is null ? 0 : 1;
         var projections = All(Keys.Projection([]));
         foreach (var (key, value) in projections)
         {
@@ -297,6 +297,7 @@ internal sealed class JournalInvariants
             var skipped = All(Keys.Skipped(name));
             var kept = ProjectionFeed.PrefixesOf(name).SelectMany(prefix => All(prefix)).ToList();
             owned += skipped.Count + All(Keys.Totals(name)).Count + kept.Count;
+            owned += All(Keys.Handled(name)).Count;
             foreach (var (at, item) in kept)
             {
                 EventFields.OfRecord(item, out var id);

@@ -30,8 +30,8 @@ public sealed partial class FolderTests
         ["RaftAkka.Cluster"] = """
             . Reporting Entities Aggregates.Sharding Aggregates.Routing Aggregates.Delivering
             Aggregates.Calling Aggregates.Copies Aggregates.Deciding Aggregates.Storing Aggregates.Diagnosis
-            Aggregates.Overload Aggregates.Requests Aggregates.Values Aggregates.Naming Aggregates Lifetime
-            Formation HandOver Groups Projections Reminders Erasing ValueChecks Rollout AkkaInternals
+            Aggregates.Overload Aggregates.Requests Aggregates.Values Aggregates.Naming Lifetime Formation
+            HandOver Groups Projections Aggregates Reminders Erasing ValueChecks Rollout AkkaInternals
             """,
         ["RaftAkka.AspNetCore"] = ".",
         ["RaftAkka.Coordination"] = ". Store",

@@ -44,7 +44,8 @@ public sealed class HandlerContext
 
     /// <summary>
     /// The id of the aggregate that has sent the message; null for a command, a query and a reminder. If this
-    /// instance lacks the sender's class, it is the sender's whole persistence id.
+    /// instance lacks the sender's class, it is the sender's whole persistence id. For a projection, it is
+    /// <c>projection:</c> and its name.
     /// </summary>
     public string? SenderId => field ??= _input.FindSender();
 

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Cluster.ValueChecks;
 using RaftAkka.Persistence.AkkaInternals;
@@ -5,21 +7,30 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
 /// Encodes each effect of one event when the handler asks for it. So the first effect beyond the limit of
-/// bytes throws, before the handler has filled the heap with more. Later changes of an event are not stored.
+/// bytes throws, before the handler has filled the heap with more.
 /// </summary>
 internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
 {
     private const int AddOverheadBytes = 24;
 
+    // About the size of an event in a command's list of handled events.
+    private const int ListedBytes = 4;
+
     private readonly List<ProjectionEffect> _effects = [];
     private List<byte[]>? _reminderEdits;
+    private List<byte[]>? _messages;
+    private MutableValues? _values;
     private int _bytes;
+
+    private ReadOnlySpan<byte> Headers =>
+        EventContent.Of(EventFields.OfRecord(handled.Record.Span, out _).Content).Headers;
 
     public void Emit(string id, object emitted)
     {
@@ -36,26 +47,54 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         _effects.Add(new AddToTotal(name, amount));
     }
 
+    public void Send(Type aggregate, string id, object message)
+    {
+        var aggregates = plan.Aggregates ?? throw IAggregateRecipients.Lacks(aggregate);
+        var (recipient, pace) = aggregates.RecipientOf(aggregate, id, message)
+            ?? throw new EventWaitsException("the aggregates of its instance have not started yet.");
+
+        // The journal completes the key.
+        var key = MessageKeys.Prefix + plan.Name;
+        var change = ReminderChange.Schedule(recipient, key, message, TimeSpan.Zero);
+        (_messages ??= []).Add(Encode(change, pace));
+    }
+
     public void ChangeReminder(ReminderChange change)
     {
-        var edit = plan.EncodeReminder(change);
-        Reserve(edit.Length);
-        _reminderEdits ??= [];
-        _reminderEdits.Add(edit);
+        // As a failed attempt, ProjectionFailure.Skip would skip each event of a program for 0.8.0.
+        if (change is { Action: ReminderAction.Schedule, Due: null, Delay.Ticks: 0, Interval: null }
+            && IsForAggregate(change))
+            throw new EventWaitsException(
+                $"its handler schedules a reminder without a delay for the aggregate "
+                + $"'{change.Recipient.Name}'. The next one with that key would replace it. Call "
+                + "context.Send instead.");
+
+        (_reminderEdits ??= []).Add(Encode(change));
     }
 
     /// <summary>Call it once, when the handler has ended.</summary>
-    /// <returns>Null if the event has no effects.</returns>
-    public HandledEvent? Finish()
+    /// <exception cref="InvalidOperationException">A value has changed since its call.</exception>
+    public HandledEvent Finish()
     {
-        if (_reminderEdits is null)
-            return _effects.Count == 0 ? null : new HandledEvent(handled, _effects, _bytes, ReminderEdits: 0);
+        _values?.RequireUnchanged();
+        if (_reminderEdits is not null)
+            _effects.Add(new EditReminders(ReserveId(), Join(_reminderEdits)) { Offset = handled.Offset });
+        if (_messages is not null)
+        {
+            var hash =
+                BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(handled.Record.Span)) & long.MaxValue;
+            _effects.Add(new SendMessages(ReserveId(), handled.Offset, hash, Join(_messages)));
+        }
 
-        using var edits = new Packer();
-        foreach (var edit in _reminderEdits) edits.Raw(edit);
-        var id = handled.ReadId();
-        var all = new EditReminders(id, edits.ToArray()) { Offset = handled.Offset };
-        return new HandledEvent(handled, [.. _effects, all], _bytes + SizeOf(id, []), _reminderEdits.Count);
+        var edits = (_reminderEdits?.Count ?? 0) + (_messages?.Count ?? 0);
+        return new HandledEvent(handled, _effects, _bytes + ListedBytes, edits);
+    }
+
+    private static byte[] Join(List<byte[]> edits)
+    {
+        using var all = new Packer();
+        foreach (var edit in edits) all.Raw(edit);
+        return all.ToArray();
     }
 
     // In a command, an effect also has a byte for its kind, one for its number, and the two lengths.
@@ -75,8 +114,38 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         // The servers give the event its number.
         var stored = PersistentEvents.Create(payload, 1, id, adapter.Manifest(emitted), plan.Writer);
         using var value = new Packer();
-        new EventEncoder(plan.Payloads, plan.Clock.GetUtcNow).Write(value, [stored]);
-        return value.ToArray();
+        new EventEncoder(plan.Payloads, plan.Clock.GetUtcNow).Write(value, [stored], Headers);
+        var bytes = value.ToArray();
+        Watch(payload, bytes);
+        return bytes;
+    }
+
+    // Only aggregates pass headers on, and other recipients may run where nobody can read them.
+    private byte[] Encode(ReminderChange change, Pace? pace = null)
+    {
+        var bytes = plan.EncodeReminder(change);
+        Watch(change.Message, bytes);
+        if (change.Message is not null && IsForAggregate(change))
+        {
+            var edit = ReminderEdit.ReadAll(bytes)[0].WithHeaders(Headers);
+            bytes = ReminderEdit.Encode([edit.InLane(pace)]);
+        }
+
+        Reserve(bytes.Length);
+        return bytes;
+    }
+
+    private bool IsForAggregate(ReminderChange change) => plan.Aggregates?.Includes(change.Recipient) == true;
+
+    private void Watch(object? value, byte[] encoded) =>
+        (_values ??= new MutableValues(plan.Payloads)).Add(value, encoded);
+
+    // The command has room for this beyond the limit of the event's bytes.
+    private byte[] ReserveId()
+    {
+        var id = handled.ReadId();
+        _bytes += SizeOf(id, []);
+        return id;
     }
 
     private void Reserve(int bytes)
@@ -84,8 +153,8 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         _bytes += bytes;
         if (_bytes > JournalLimits.WriteBytesMax)
             throw new ArgumentException(
-                $"For one event, the handler's emitted events, totals and reminders have reached {_bytes} "
-                + $"bytes; the limit is {JournalLimits.WriteBytesMax}. Nothing of it was stored. Make them "
-                + "fewer or smaller.");
+                $"For one event, the handler's emitted events, totals, messages and reminders have reached "
+                + $"{_bytes} bytes; the limit is {JournalLimits.WriteBytesMax}. Nothing of it was stored. "
+                + "Make them fewer or smaller.");
     }
 }

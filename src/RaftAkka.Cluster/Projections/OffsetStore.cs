@@ -16,7 +16,7 @@ namespace RaftAkka.Cluster.Projections;
 /// <summary>Stores a worker's offset with the effects of its events. One call runs at a time.</summary>
 internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim claim)
 {
-    /// <param name="handled">The events with effects, up to the offset.</param>
+    /// <param name="handled">The events that the handler has handled, up to the offset.</param>
     /// <param name="offset">The offset that the worker has reached.</param>
     /// <param name="note">The record of a failure or of a skip, which belongs to that offset.</param>
     /// <param name="stop">Ends the waits.</param>
@@ -30,15 +30,16 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         var first = 0;
         while (true)
         {
-            var some = handled.Slice(first, isOneByOne ? 1 : CountForOneCommand(handled, first));
+            var some = handled.Slice(first, CountForOneCommand(handled, first, isOneByOne));
             var next = first + some.Count;
             var isLast = next == handled.Count;
             var store = isLast
                 ? CommandOf(some, offset, note)
                 : CommandOf(some, handled[next].Event.Offset - 1, note: null);
             var reply = await InsistAsync(store, some, stop).ConfigureAwait(false);
-            if (reply is Done)
+            if (reply is Done or StoredUnlisted)
             {
+                claim.ListsHandled |= reply is StoredUnlisted;
                 plan.WorkerError = null;
                 if (isLast) return null;
 
@@ -50,13 +51,14 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         }
     }
 
-    private static int CountForOneCommand(List<HandledEvent> handled, int first)
+    private static int CountForOneCommand(List<HandledEvent> handled, int first, bool isOneByOne)
     {
         var edits = 0;
         for (var at = first; at < handled.Count; at++)
         {
             edits += handled[at].ReminderEdits;
             if (edits > JournalLimits.ReminderEditsMax) return at - first;
+            if (isOneByOne && handled[at].Effects.Count > 0) return Math.Max(at - first, 1);
         }
 
         return handled.Count - first;
@@ -70,7 +72,7 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         IdOfAggregate taken => new InvalidOperationException(
             $"The handler emits to \"{MessageText.Line(Encoding.UTF8.GetString(taken.Id.Span))}\", which "
             + "belongs to an aggregate. Nothing was stored. Emit to an id outside the aggregate's IdPrefix, "
-            + "or send the aggregate a reminder with ChangeReminder."),
+            + "or send the aggregate a message with Send."),
         UnknownRecipient or TooManyReminders => ReminderRefusedException.Of((JournalRefusal)reply),
         _ => null,
     };
@@ -80,18 +82,25 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
     {
         var effects = new List<ProjectionEffect>();
         var totals = NameComparer.NewTable<decimal>();
+        var list = new List<HandledOffset>(handled.Count);
         foreach (var one in handled)
         {
             // The servers delete the stored total of an erased id before they add these sums.
             if (one.Event.IsNotice) totals.Dictionary.Remove(one.Event.ReadId());
+            var before = effects.Count;
             foreach (var effect in one.Effects)
                 if (effect is not AddToTotal(var key, var amount)) effects.Add(effect);
                 else totals[key.Span] = totals.TryGetValue(key.Span, out var sum) ? sum + amount : amount;
+            var count = effects.Count - before;
+            list.Add(new(one.Event.Offset, count, count > 0 ? Slices.Of(one.Event.ReadId()) : 0));
         }
 
         effects.AddRange(totals.Dictionary.Select(total => new AddToTotal(total.Key, total.Value)));
         if (note is not null) effects.Add(note);
-        return new StoreOffset(plan.Key, worker, claim.Token, offset, effects);
+
+        // Messages need the list's feature level, so the servers refuse them until they adopt it.
+        var lists = claim.ListsHandled || effects.Exists(effect => effect is SendMessages);
+        return new(plan.Key, worker, claim.Token, offset, effects) { Handled = lists ? list : null };
     }
 
     // A full disk or an older server refuses a store for a long time. Starting again would repeat the

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Akka.Persistence.Query;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Formats;
 
@@ -32,6 +33,7 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     private readonly List<(string, object)> _emitted = [];
     private readonly List<(string, decimal)> _added = [];
     private readonly List<ReminderChange> _reminderChanges = [];
+    private readonly List<(Type, string, object)> _sent = [];
     private ExceptionDispatchInfo? _refusal;
     private volatile bool _isClosed;
     private int _part;
@@ -57,12 +59,15 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     /// <summary>The arguments of the calls of <see cref="ChangeReminder"/>.</summary>
     public IReadOnlyList<ReminderChange> ReminderChanges => _reminderChanges;
 
+    /// <summary>The arguments of the calls of <see cref="Send"/>.</summary>
+    public IReadOnlyList<(Type Aggregate, string Id, object Message)> Sent => _sent;
+
     /// <summary>Null in an application's unit test.</summary>
     internal EventEffects? Effects { get; init; }
 
     /// <summary>
     /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>.
-    /// The call serializes the event, so a later change of the object is not stored.
+    /// The event gets the headers of the handled one. Do not change the object after the call.
     /// </summary>
     public void Emit(string persistenceId, object @event)
     {
@@ -84,8 +89,27 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     }
 
     /// <summary>
+    /// Sends a message to an aggregate, with the handled event's headers. The aggregate handles each message
+    /// of this projection once, in the order in which the projection has stored them. An erase of the handled
+    /// event's id leaves the message pending. Do not change the object after the call.
+    /// </summary>
+    /// <typeparam name="TAggregate">A class that this instance has added.</typeparam>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="message">Up to 64 KiB, of a type for which the class has a handler.</param>
+    public void Send<TAggregate>(string id, object message)
+        where TAggregate : Aggregate
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        ArgumentNullException.ThrowIfNull(message);
+        Take(
+            _sent, (typeof(TAggregate), id, message),
+            static (effects, call) => effects.Send(call.Item1, call.Item2, call.Item3));
+    }
+
+    /// <summary>
     /// Schedules or cancels a reminder. The reminders must be in the projection's journal. An erase of the
-    /// handled event's id removes what this has scheduled. The call serializes the message.
+    /// handled event's id removes what this has scheduled. To reach an aggregate at once, use
+    /// <see cref="Send"/>. Do not change the message after the call.
     /// </summary>
     public void ChangeReminder(ReminderChange change)
     {
@@ -130,9 +154,9 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
             throw new ArgumentException(
                 $"For one event, the handler emits or adds more than {CallsMax} times. Nothing of it was "
                 + "stored. Make fewer calls.");
-        if (_reminderChanges.Count > JournalLimits.ReminderEditsMax)
+        if (_reminderChanges.Count + _sent.Count > JournalLimits.ReminderEditsMax)
             throw new ArgumentException(
-                $"For one event, the handler changes more than {JournalLimits.ReminderEditsMax} reminders. "
-                + "Nothing of it was stored. Change fewer.");
+                $"For one event, the handler has more than {JournalLimits.ReminderEditsMax} messages and "
+                + "changes of reminders. Nothing of it was stored. Make fewer calls.");
     }
 }

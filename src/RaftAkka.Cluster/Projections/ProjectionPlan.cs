@@ -36,6 +36,9 @@ internal sealed record ProjectionPlan(
     public Func<ReminderChange, byte[]> EncodeReminder { get; init; } =
         static _ => throw new InvalidOperationException("This projection has no reminders.");
 
+    /// <summary>Null if the application has no aggregates.</summary>
+    public IAggregateRecipients? Aggregates { get; init; }
+
     /// <summary>
     /// The last error of a worker that was not about an event; null once an offset is stored.
     /// </summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence.Query;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
@@ -173,6 +174,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             Logging.GetLogger(_system, typeof(RaftProjections)))
         {
             EncodeReminder = change => reminders.Value.Encode([change]),
+            Aggregates = UnreadSecrets.ServicesOf(_system)?.GetService<IAggregateRecipients>(),
             Clock = new EventClock(_system),
         };
         var running = _started.Values.Where(other => other.Collision is null).Select(other => other.Plan);

@@ -18,6 +18,9 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     /// <summary>The random number of the last claim; 0 before the first.</summary>
     public long Token { get; private set; }
 
+    /// <summary>Whether the journal has asked for <see cref="StoreOffset.Handled"/>.</summary>
+    public bool ListsHandled { get; set; }
+
     /// <summary>Whether the claim no longer tells a pause the truth about abandoned handlers.</summary>
     public bool IsOutdated => _hasStrayHandler != plan.Handlers.HasAbandoned(worker);
 
@@ -70,6 +73,7 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
 
         var claimed = await SendAsync(_hasStrayHandler, stop).ConfigureAwait(false) as SlicesClaimed;
         _wasGranted = claimed is not null;
+        ListsHandled = claimed is { WantsList: true };
         return claimed;
     }
 

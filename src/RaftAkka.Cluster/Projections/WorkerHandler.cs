@@ -58,7 +58,7 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
 
         if (!isHandled && pending.Wait is { } wait) throw new EventWaitsException(wait);
 
-        return effects.Finish();
+        return isHandled ? effects.Finish() : null;
     }
 
     protected override void OnAbandoned() => _context?.Close();

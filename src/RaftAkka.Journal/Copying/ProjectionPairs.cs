@@ -26,8 +26,10 @@ internal static class ProjectionPairs
     }
 
     /// <summary>Servers below feature level 7 take no such page.</summary>
-    public static bool NeedsCatalog(PairPage page) =>
-        page.ReadPairs().Exists(pair => ProjectionFeed.Owns(pair.Key));
+    public static bool NeedsCatalog(PairPage page) => page.ReadPairs().Exists(pair => NeedsCatalog(pair.Key));
+
+    public static bool NeedsCatalog(byte[] key) =>
+        ProjectionFeed.Owns(key) || key is [(byte)'P', (byte)'e', ..];
 
     /// <exception cref="InvalidDataException">A pair is incomplete, or not of a projection.</exception>
     public static void Check(PairPage page)
@@ -36,6 +38,8 @@ internal static class ProjectionPairs
             if (key is [(byte)'P', (byte)'t', ..]) Amounts.Read(value);
             else if (key is [(byte)'P', (byte)'p', ..]) CheckRecord(key.AsSpan(2), value);
             else if (ProjectionFeed.Owns(key)) CheckItem(key, value);
+            else if (key is [(byte)'P', (byte)'e']) new Unpacker(value).Number(Gaps.Limit);
+            else if (key is [(byte)'P', (byte)'e', ..]) HandledHistory.Check(key.AsSpan(2), value);
             else if (key is not [(byte)'P', (byte)'s', ..])
                 throw new InvalidDataException("a key is not of a projection");
     }

@@ -36,7 +36,14 @@ internal sealed class MessageIdentities(IStateReader state, Counters counters)
         if (!counters.HasCatalog || !edits.Exists(edit => edit.Schedules)) return;
 
         using var fields = new Packer();
-        var shared = Write(fields.Bytes(sender).Number(EraseMarks.Find(state, sender).Erases), cause).Length;
+        Assign(Write(fields.Bytes(sender).Number(EraseMarks.Find(state, sender).Erases), cause), edits);
+    }
+
+    /// <param name="fields">Has the sender and the cause.</param>
+    /// <param name="edits">All edits of that cause.</param>
+    public static void Assign(Packer fields, List<ReminderEdit> edits)
+    {
+        var shared = fields.Length;
         for (var index = 0; index < edits.Count; index++)
         {
             if (edits[index] is not { Schedules: true, Reminder: var sent }) continue;

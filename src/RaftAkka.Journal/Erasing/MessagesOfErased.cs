@@ -25,7 +25,9 @@ internal static class MessagesOfErased
 
             var (recipient, key) = StoredReminder.OfName(name);
             if (!MessageKeys.IsMessage(key)) continue;
-            if (!IsFromErased(key, view) && !IsErased(recipient, prefixes, view)) continue;
+            if (!IsFromErased(key, view) && !HasErasedCause(key, view)
+                && !IsErased(recipient, prefixes, view))
+                continue;
 
             var message = ReminderTable.Decode(name, rows.Value).Reminder;
             found.Add(message with { Message = [] });
@@ -40,6 +42,10 @@ internal static class MessagesOfErased
         MessageKeys.SenderOf(key) is { } sender
         && EraseMarks.Find(view, Encoding.UTF8.GetBytes(sender)) is { Erases: > 0 } mark
         && string.CompareOrdinal(key, MessageKeys.OfAggregate(sender, mark.Revision + 1, index: 0)) < 0;
+
+    private static bool HasErasedCause(string key, IStateReader view) =>
+        MessageKeys.CauseOf(key) is var (offset, idHash)
+        && view.Find(EraseMarks.KeyOfHash(idHash)) is { } mark && EraseMark.Decode(mark).Offset > offset;
 
     private static bool IsErased(string recipient, Dictionary<string, string> prefixes, IStateReader view) =>
         recipient.Split('/', 2) is [var region, var id]

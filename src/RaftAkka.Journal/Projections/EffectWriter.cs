@@ -13,6 +13,8 @@ internal sealed class EffectWriter(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Losses losses,
     ReminderCommands reminders)
 {
+    private readonly ProjectionMessages _messages = new(state, ids, reminders);
+
     /// <summary>Why the effects cannot be applied together; null if they can.</summary>
     public JournalRefusal? RefusalOf(IReadOnlyList<ProjectionEffect> effects)
     {
@@ -20,13 +22,14 @@ internal sealed class EffectWriter(
             if (RefusalOf(emit) is { } refused) return refused;
 
         var edits = effects.OfType<EditReminders>().SelectMany(some => ReminderEdit.ReadAll(some.Edits.Span));
-        return reminders.Refusal([.. edits]);
+        return reminders.Refusal([.. edits, .. ProjectionMessages.EditsOf(effects)]);
     }
 
     /// <summary>Applies effects that have no refusal, and that come with an offset.</summary>
     public void Apply(
         ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long offset, long now)
     {
+        _messages.Store(projection, effects, now);
         using var value = new Packer();
         foreach (var effect in effects)
             switch (effect)
@@ -40,8 +43,11 @@ internal sealed class EffectWriter(
                 case EditReminders edit when !IsErased(edit.Id.Span, edit.Offset > 0 ? edit.Offset : offset):
                     reminders.ApplyFor(edit.Id.Span, ReminderEdit.ReadAll(edit.Edits.Span), now);
                     break;
+
+                // The erase would have removed what its event has scheduled.
                 case EditReminders edit when counters.HasCatalog:
-                    reminders.ApplyForErased(ReminderEdit.ReadAll(edit.Edits.Span), now);
+                    var rest = ReminderEdit.ReadAll(edit.Edits.Span).FindAll(one => !one.Schedules);
+                    reminders.ApplyWithoutWriter(rest, now);
                     break;
                 case RecordSkip skip when !IsErased(skip.Id.Span, offset):
                     state.Put(Keys.Skipped(projection, skip.Id.Span, skip.SequenceNr), skip.Details.Span);

@@ -43,6 +43,7 @@ internal sealed class ProjectionCommands(
         {
             long[] offsets = [.. record.Offsets.Select(Move)];
             table.PutAndWake(name, record.WithoutOwners() with { Offsets = offsets, HasLoss = true });
+            HandledHistory.Find(state, name)?.OnLoss(moved, Move);
         }
 
         // An event that was handled under its former offset must not be handled again under its new one.
@@ -84,21 +85,31 @@ internal sealed class ProjectionCommands(
         var claimed = record.WithOwner(claim.Worker, owner);
         var takesLoss = record.HasLoss && !counters.HasCatalog;
         table.PutAndWake(claim.Name.Span, takesLoss ? claimed with { HasLoss = false } : claimed);
-        return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), takesLoss);
+        return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), takesLoss)
+        {
+            WantsList = counters.HasCatalog,
+        };
     }
 
     private JournalReply Store(StoreOffset store, ProjectionRecord record, long now)
     {
         if (!record.IsOwner(store.Worker, store.Token)) return new NotOwner();
         if (store.Offset > counters.LastOffset) return new UnknownOffset();
-        if (effects.RefusalOf(store.Effects) is { } refusal) return refusal;
 
-        feed.Pass(store.Name.Span, record, record.SlicesOf(store.Worker), store.Offset);
-        effects.Apply(store.Name.Span, store.Effects, store.Offset, now);
+        var slices = record.SlicesOf(store.Worker);
+        var history = counters.HasCatalog ? HandledHistory.Open(state, store.Name.Span, record) : null;
+        if (history?.NeedsList(store, record.LowestOffset(slices)) == true) return new ListMissing();
+
+        var fresh = history?.NewEffectsOf(store) ?? store.Effects;
+        if (effects.RefusalOf(fresh) is { } refusal) return refusal;
+
+        feed.Pass(store.Name.Span, record, slices, store.Offset);
+        effects.Apply(store.Name.Span, fresh, store.Offset, now);
+        history?.OnStored(store, slices);
 
         // After a change of the workers, some of these slices may be further already.
         long[] offsets = [.. record.Offsets];
-        var (first, end) = record.SlicesOf(store.Worker);
+        var (first, end) = slices;
         foreach (ref var offset in offsets.AsSpan(first..end)) offset = Math.Max(offset, store.Offset);
 
         var failure = store.Effects.OfType<RecordFailure>().LastOrDefault()?.Text.ToArray();
@@ -114,7 +125,7 @@ internal sealed class ProjectionCommands(
             Offsets = offsets,
             Skipped = record.Skipped + store.Effects.Count(effect => effect is RecordSkip),
         });
-        return Done.Instance;
+        return history is not null && store.Handled is null ? new StoredUnlisted() : Done.Instance;
     }
 
     private JournalReply Skip(SkipEvent skip, ProjectionRecord record, long now)
@@ -167,6 +178,11 @@ internal sealed class ProjectionCommands(
             return new UnknownOffset();
 
         var name = reset.Name.Span;
+        if (counters.HasCatalog && reset is RemoveProjection)
+            DeleteAll(Keys.Handled(name));
+        else if (counters.HasCatalog)
+            HandledHistory.Open(state, name, record).OnReset(reset.DropsRepeats ? counters.LastOffset : 0);
+
         DeleteAll(Keys.Totals(name));
         DeleteAll(Keys.Skipped(name));
         feed.Begin(name, after: reset is RemoveProjection ? long.MaxValue : offset);

@@ -23,6 +23,14 @@ internal sealed record EditReminders(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byt
     public long Offset { get; init; }
 }
 
+/// <summary>Sends the messages of one event. It needs feature level 7.</summary>
+/// <param name="Id">The event's persistence id.</param>
+/// <param name="Offset">The event's offset.</param>
+/// <param name="Fingerprint">A hash of the event, as the journal stores it.</param>
+/// <param name="Edits">One <see cref="ReminderEdit"/> for each message. The journal sets its key.</param>
+internal sealed record SendMessages(
+    ReadOnlyMemory<byte> Id, long Offset, long Fingerprint, ReadOnlyMemory<byte> Edits) : ProjectionEffect;
+
 /// <summary>Records that an event was skipped.</summary>
 /// <param name="Id">The event's persistence id.</param>
 /// <param name="SequenceNr">The event's sequence number.</param>
@@ -45,6 +53,19 @@ internal sealed record SkipDetails(long Offset, long Ticks, string Error)
     {
         var fields = new Unpacker(bytes);
         return new(fields.Number(), fields.Number(), fields.Text());
+    }
+
+    /// <summary>0 for invalid bytes, which servers have always stored.</summary>
+    public static long OffsetIn(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return new Unpacker(bytes).Number();
+        }
+        catch (InvalidDataException)
+        {
+            return 0;
+        }
     }
 
     public byte[] Encode()

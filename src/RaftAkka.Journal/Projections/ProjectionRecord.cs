@@ -94,9 +94,7 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
         fields.Bytes(Tag).Number(Owners.Length).Number(IsPaused ? 1 : 0).Number(HasLoss ? 1 : 0);
         fields.Number(Skipped).Number(Deleted);
         foreach (var owner in Owners) fields.Number(owner.Token).Bytes(owner.Failure.Span);
-        for (var slice = 0; slice < Slices.Count; slice++)
-            if (slice == 0 || Offsets[slice] != Offsets[slice - 1])
-                fields.Number(slice).Number(Offsets[slice]);
+        Slices.WriteOffsets(fields, Offsets);
         for (var worker = 0; worker < Owners.Length; worker++)
             if (Owners[worker].HasStrayHandler) fields.Number(Slices.Count).Number(worker);
         return fields;

@@ -5,7 +5,20 @@ namespace RaftAkka.Persistence.Projections;
 /// <summary>The token owns the worker's slices.</summary>
 /// <param name="After">The offset after which the worker continues.</param>
 /// <param name="FollowsLoss">Whether it has cleared <see cref="ProjectionRecord.HasLoss"/>.</param>
-internal sealed record SlicesClaimed(long After, bool FollowsLoss) : JournalReply;
+internal sealed record SlicesClaimed(long After, bool FollowsLoss) : JournalReply
+{
+    /// <summary>Whether the journal takes <see cref="StoreOffset.Handled"/>.</summary>
+    public bool WantsList { get; init; }
+}
+
+/// <summary>The offset is stored, and the next should come with <see cref="StoreOffset.Handled"/>.</summary>
+internal sealed record StoredUnlisted : JournalReply;
+
+/// <summary>
+/// After a reset, effects need <see cref="StoreOffset.Handled"/>. Only a worker of 0.8.0 gets this, because a
+/// reset ends all claims.
+/// </summary>
+internal sealed record ListMissing : JournalRefusal;
 
 /// <summary>The journal has no such projection, or an unfinished import hides it.</summary>
 internal sealed record UnknownProjection : JournalRefusal;

@@ -29,7 +29,20 @@ internal sealed record ClaimSlices(
 /// <summary>Stores the offset of a worker with its effects, if the token owns its slices.</summary>
 internal sealed record StoreOffset(
     ReadOnlyMemory<byte> Name, long Worker, long Token, long Offset, IReadOnlyList<ProjectionEffect> Effects)
-    : ProjectionCommand(Name);
+    : ProjectionCommand(Name)
+{
+    /// <summary>
+    /// The events that the handler has handled, in ascending order. Their effects come first, event by event.
+    /// The list needs feature level 7, and is null otherwise.
+    /// </summary>
+    public IReadOnlyList<HandledOffset>? Handled { get; init; }
+}
+
+/// <summary>An event that a handler has handled, and neither skipped nor passed over.</summary>
+/// <param name="Offset">The event's offset.</param>
+/// <param name="Effects">The number of its effects, without those on totals.</param>
+/// <param name="Slice">The slice of its id; 0 if it has no such effects.</param>
+internal readonly record struct HandledOffset(long Offset, int Effects = 0, int Slice = 0);
 
 /// <summary>
 /// Passes over the event at an offset, records it as skipped, and ends the claim of its worker. It must be
@@ -44,7 +57,14 @@ internal sealed record PauseProjection(ReadOnlyMemory<byte> Name) : ProjectionCo
 internal sealed record ResumeProjection(ReadOnlyMemory<byte> Name) : ProjectionCommand(Name);
 
 /// <summary>Lets a projection begin again after an offset, or at the end for the highest number.</summary>
-internal record ResetProjection(ReadOnlyMemory<byte> Name, long AfterOffset) : ProjectionCommand(Name);
+internal record ResetProjection(ReadOnlyMemory<byte> Name, long AfterOffset) : ProjectionCommand(Name)
+{
+    /// <summary>
+    /// Whether the events that were handled before get no emitted events, reminders and messages again, until
+    /// the next reset. It needs feature level 7.
+    /// </summary>
+    public bool DropsRepeats { get; init; }
+}
 
 /// <summary>Resets a projection, and then removes it.</summary>
 internal sealed record RemoveProjection(ReadOnlyMemory<byte> Name) : ResetProjection(Name, AfterOffset: 0);

@@ -1,3 +1,5 @@
+using RaftAkka.Persistence.Formats;
+
 namespace RaftAkka.Persistence.Projections;
 
 /// <summary>The slices from <c>First</c> to before <c>End</c>. Each persistence id is in one slice.</summary>
@@ -20,6 +22,15 @@ internal readonly record struct Slices(int First, int End)
 
     public static Slices OfWorker(long worker, int workers) =>
         new((int)(worker * Count / workers), (int)((worker + 1) * Count / workers));
+
+    /// <summary>Writes the first slice and the offset of each range of slices with the same offset.</summary>
+    public static Packer WriteOffsets(Packer fields, long[] offsets)
+    {
+        for (var slice = 0; slice < Count; slice++)
+            if (slice == 0 || offsets[slice] != offsets[slice - 1])
+                fields.Number(slice).Number(offsets[slice]);
+        return fields;
+    }
 
     public bool Contains(int slice) => slice >= First && slice < End;
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>
@@ -14,6 +16,21 @@ internal static class MessageKeys
     /// </summary>
     public static string OfAggregate(string sender, long revision, int index) =>
         $"{Prefix}{Uri.EscapeDataString(sender)}/r{revision:x16}.{index:x4}";
+
+    /// <summary>
+    /// The number orders it. The rest names the handled event by its offset and the hash of its id, so that a
+    /// purge finds the message after that id's erase.
+    /// </summary>
+    public static string OfProjection(string sender, long number, long offset, byte[] idHash) =>
+        $"{Prefix}{Uri.EscapeDataString(sender)}/p{number:x16}.{offset:x}.{Convert.ToHexStringLower(idHash)}";
+
+    /// <summary>The event of a key that <see cref="OfProjection"/> has made; null for another key.</summary>
+    public static (long Offset, byte[] IdHash)? CauseOf(string key) =>
+        key[PrefixOf(key).Length..].Split('.') is [['p', ..], var offset, var hash]
+        && long.TryParse(offset, NumberStyles.AllowHexSpecifier, null, out var parsed)
+        && hash.Length % 2 == 0 && hash.All(char.IsAsciiHexDigit)
+            ? (parsed, Convert.FromHexString(hash))
+            : null;
 
     public static bool IsMessage(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
 

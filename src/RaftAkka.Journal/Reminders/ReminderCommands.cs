@@ -51,11 +51,10 @@ internal sealed class ReminderCommands(
         foreach (var edit in edits) Apply(edit, writer, now);
     }
 
-    /// <summary>Applies the edits of an erased event, but none that its erase would have undone.</summary>
-    public void ApplyForErased(List<ReminderEdit> edits, long now)
+    /// <summary>Applies edits that have no refusal, and that belong to no id.</summary>
+    public void ApplyWithoutWriter(List<ReminderEdit> edits, long now)
     {
-        foreach (var edit in edits)
-            if (!edit.Schedules || MessageKeys.IsMessage(edit.Reminder.Key)) Apply(edit, writer: 0, now);
+        foreach (var edit in edits) Apply(edit, writer: 0, now);
     }
 
     /// <summary>Whether a reminder still has this token and due time.</summary>

@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Headers;
 
 namespace RaftAkka.Persistence.Reminders;
 
@@ -25,7 +26,7 @@ internal enum ReminderAction
     /// <summary>As <see cref="ScheduleKnown"/>, but it leaves a reminder with that name alone.</summary>
     ScheduleKnownUnlessExists = 6,
 
-    /// <summary>As <see cref="ScheduleKnown"/>, for a paced message. Only decisions have it.</summary>
+    /// <summary>As <see cref="ScheduleKnown"/>, for a paced message of a decision or a projection.</summary>
     ScheduleInLane = 7,
 }
 
@@ -49,6 +50,23 @@ internal sealed record ReminderEdit(
     public bool AddsQueue => Action
         is ReminderAction.ScheduleKnown or ReminderAction.ScheduleKnownUnlessExists
         or ReminderAction.ScheduleInLane;
+
+    /// <summary>The same for a message that waits in its lane from the start, if it has a limit.</summary>
+    public ReminderEdit InLane(Pace? pace) => pace is not null && AddsQueue
+        ? this with { Action = ReminderAction.ScheduleInLane, Pace = pace }
+        : this;
+
+    /// <exception cref="ArgumentException">The message is too large with the headers.</exception>
+    public ReminderEdit WithHeaders(ReadOnlySpan<byte> headers)
+    {
+        var message = MessageHeaders.Join(headers, Reminder.Message);
+        if (message.Length > JournalLimits.ReminderBytesMax)
+            throw new ArgumentException(
+                $"A message or reminder has {message.Length} bytes with its headers; the limit is "
+                + $"{JournalLimits.ReminderBytesMax}. Make it smaller, or cut them with WithHeaders.");
+
+        return this with { Reminder = Reminder with { Message = message } };
+    }
 
     public static byte[] Encode(IEnumerable<ReminderEdit> edits)
     {

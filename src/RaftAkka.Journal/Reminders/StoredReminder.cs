@@ -23,8 +23,8 @@ internal sealed record StoredReminder(string Recipient, string Key)
     public long Token { get; init; }
 
     /// <summary>
-    /// Its idempotency key, which follows from its cause. It is null unless an aggregate's decision has
-    /// scheduled it at feature level 7. A restore repeats it, so it must never stand in for the token.
+    /// Its idempotency key, which follows from its cause. It is null unless a decision has scheduled it,
+    /// or a projection has sent it, at level 7. A restore repeats it, so it never stands in for the token.
     /// </summary>
     public UInt128? Identity { get; init; }
 

@@ -41,6 +41,8 @@ internal static class EraseMarks
     public static IStateCursor ScanAfter(IStateReader view, ReadOnlySpan<byte> hash) =>
         view.Scan([.. KeyOfHash(hash), 0], "Z"u8);
 
+    public static byte[] HashOf(ReadOnlySpan<byte> id) => SHA256.HashData(id)[..HashBytes];
+
     public static byte[] KeyOfHash(ReadOnlySpan<byte> hash) => [(byte)'Y', .. hash];
 
     public static void Put(IStateWriter state, ReadOnlySpan<byte> id, EraseMark mark)
@@ -49,5 +51,5 @@ internal static class EraseMarks
         state.Put(KeyOf(id), mark.WriteTo(value).Written);
     }
 
-    private static byte[] KeyOf(ReadOnlySpan<byte> id) => KeyOfHash(SHA256.HashData(id).AsSpan(0, HashBytes));
+    private static byte[] KeyOf(ReadOnlySpan<byte> id) => KeyOfHash(HashOf(id));
 }

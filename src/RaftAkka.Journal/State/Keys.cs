@@ -22,6 +22,8 @@ namespace RaftAkka.Persistence.State;
 /// M ...               failing, parked, paced and paused messages          (StatusIndex)
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
+/// Pe                  the number of messages that projections have sent   (ProjectionMessages)
+/// Pe length name ...  the events that a projection has ever handled       (HandledHistory)
 /// Pk length name offset  a deleted event that a projection has yet to pass (ProjectionFeed)
 /// Pn length name offset  the notice of an erase, until it has passed that
 /// Pp name             a projection                                        (ProjectionRecord)
@@ -59,6 +61,8 @@ internal readonly ref struct Keys(Span<byte> buffer)
 
     public static ReadOnlySpan<byte> Importing => "!"u8;
 
+    public static ReadOnlySpan<byte> SentByProjections => "Pe"u8;
+
     /// <summary>The range of all keys of <see cref="Offset"/>.</summary>
     public static (byte[] From, byte[] Before) Events => ([(byte)'O'], [(byte)'P']);
 
@@ -85,6 +89,8 @@ internal readonly ref struct Keys(Span<byte> buffer)
     public static byte[] KeptFor(ReadOnlySpan<byte> name) => [.. "Pk"u8, (byte)name.Length, .. name];
 
     public static byte[] NoticesFor(ReadOnlySpan<byte> name) => [.. "Pn"u8, (byte)name.Length, .. name];
+
+    public static byte[] Handled(ReadOnlySpan<byte> name) => [.. "Pe"u8, (byte)name.Length, .. name];
 
     public static byte[] Totals(ReadOnlySpan<byte> name) => [.. "Pt"u8, (byte)name.Length, .. name];
 

@@ -134,7 +134,8 @@ internal static class CommandCheck
             throw new InvalidDataException("an effect needs a later format than the request has");
 
         var count =
-            store.Effects.OfType<EditReminders>().Sum(some => CheckEdits(some.Edits.Span, store, level));
+            store.Effects.OfType<EditReminders>().Sum(some => CheckEdits(some.Edits.Span, store, level))
+            + store.Effects.OfType<SendMessages>().Sum(some => ReminderEdit.ReadAll(some.Edits.Span).Count);
         if (count > JournalLimits.ReminderEditsMax)
             throw new InvalidDataException(
                 $"a command changes at most {JournalLimits.ReminderEditsMax} reminders");

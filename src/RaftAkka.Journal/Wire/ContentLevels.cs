@@ -12,7 +12,9 @@ internal static class ContentLevels
             : LevelIf(all.Exists(edit => edit.KeepsExisting));
 
     public static byte OfEffects(IReadOnlyList<ProjectionEffect> effects) =>
-        LevelIf(effects.Any(effect => effect is EditReminders));
+        effects.Any(effect => effect is SendMessages)
+            ? RequestFrame.LevelOfCatalog
+            : LevelIf(effects.Any(effect => effect is EditReminders));
 
     private static byte LevelIf(bool isNew) => isNew ? (byte)2 : (byte)1;
 }

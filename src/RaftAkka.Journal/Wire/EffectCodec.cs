@@ -1,6 +1,7 @@
 using System.Text.Unicode;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -14,6 +15,7 @@ internal enum EffectCode
     Skip = 2,
     Fail = 3,
     EditReminders = 4,
+    Send = 5,
 }
 
 /// <summary>The bytes of an effect are its kind, a name, a value and a sequence number.</summary>
@@ -41,6 +43,10 @@ internal static class EffectCodec
                 case EditReminders edit:
                     Write(fields, EffectCode.EditReminders, edit.Id.Span, edit.Edits.Span, edit.Offset);
                     break;
+                case SendMessages send:
+                    var value = amount.Clear().Number(send.Fingerprint).Raw(send.Edits.Span).Written;
+                    Write(fields, EffectCode.Send, send.Id.Span, value, send.Offset);
+                    break;
                 default:
                     throw new ArgumentException($"{effect.GetType().Name} has no bytes.", nameof(effects));
             }
@@ -57,12 +63,49 @@ internal static class EffectCodec
             if (effects.Count == JournalLimits.WriteEventsMax)
                 throw new InvalidDataException($"there are over {JournalLimits.WriteEventsMax} effects");
 
-            var kind = (EffectCode)fields.Number((long)EffectCode.EditReminders);
+            var kind = (EffectCode)fields.Number((long)EffectCode.Send);
             var name = fields.BytesOf(bytes, JournalLimits.IdBytesMax);
             effects.Add(Read(kind, name, value: fields.BytesOf(bytes), sequenceNr: fields.Number()));
         }
 
         return effects;
+    }
+
+    /// <summary>The list of handled events, and then the effects.</summary>
+    public static byte[] Encode(IReadOnlyList<HandledOffset> handled, IReadOnlyList<ProjectionEffect> effects)
+    {
+        using var list = new Packer();
+        var last = 0L;
+        foreach (var (offset, count, slice) in handled)
+        {
+            list.Number(offset - last).Number(count);
+            if (count > 0) list.Number(slice);
+            last = offset;
+        }
+
+        using var fields = new Packer();
+        return fields.Bytes(list.Written).Raw(Encode(effects)).ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">The list is invalid, or does not fit the store.</exception>
+    public static StoreOffset DecodeListed(in RequestFrame frame)
+    {
+        var fields = new Unpacker(frame.Data.Span);
+        var list = new Unpacker(fields.Bytes());
+        var effects = Decode(fields.RestOf(frame.Data));
+        var (handled, offset, rest) = (new List<HandledOffset>(), 0L, effects.Count);
+        while (list.HasMore)
+        {
+            offset += list.Number(frame.N2 - offset);
+            var count = (int)list.Number(rest);
+            handled.Add(new HandledOffset(offset, count, count > 0 ? (int)list.Number(Slices.Count - 1) : 0));
+            rest -= count;
+        }
+
+        return new StoreOffset(frame.Name, Worker: frame.N3, Token: frame.N5, Offset: frame.N2, effects)
+        {
+            Handled = handled,
+        };
     }
 
     private static void Write(
@@ -83,7 +126,17 @@ internal static class EffectCodec
             EffectCode.Add => new AddToTotal(name, Amounts.Read(value.Span)),
             EffectCode.Skip => new RecordSkip(name, sequenceNr, value),
             EffectCode.EditReminders => new EditReminders(name, value) { Offset = sequenceNr },
+            EffectCode.Send => ReadSend(name, value, offset: sequenceNr),
             _ => new RecordFailure(value),
         };
+    }
+
+    private static SendMessages ReadSend(ReadOnlyMemory<byte> id, ReadOnlyMemory<byte> value, long offset)
+    {
+        var fields = new Unpacker(value.Span);
+        var send = new SendMessages(id, offset, Fingerprint: fields.Number(), fields.RestOf(value));
+        return offset < Gaps.Limit && ReminderEdit.ReadAll(send.Edits.Span).TrueForAll(edit => edit.Schedules)
+            ? send
+            : throw new InvalidDataException("a message has an invalid offset or action");
     }
 }

@@ -31,6 +31,7 @@ internal enum ReplyCode
     MessageNotPending = 23,
     SkipRefused = 30,
     MessagePending = 32,
+    ListMissing = 44,
 }
 
 /// <summary>
@@ -77,7 +78,12 @@ internal static class ReplyCodec
             (ReplyCode.Done, ChangeMessages) => new RemindersChanged(Found: frame.N2),
             (ReplyCode.Done, ClaimReminders) =>
                 new RemindersClaimed(First: frame.N1, LeaderTime: frame.N2, PositionCodec.Decode(data.Span)),
-            (ReplyCode.Done, ClaimSlices) => new SlicesClaimed(After: frame.N1, FollowsLoss: frame.N2 > 0),
+            (ReplyCode.Done, ClaimSlices) => new SlicesClaimed(After: frame.N1, FollowsLoss: frame.N2 > 0)
+            {
+                WantsList = !data.IsEmpty,
+            },
+            (ReplyCode.Done, StoreOffset) when frame.N1 > 0 => new StoredUnlisted(),
+            (ReplyCode.ListMissing, _) => new ListMissing(),
             (ReplyCode.Done, RegisterView) => new ViewRegistered(new ViewHold(frame.N1, frame.N2 > 0)),
             (ReplyCode.Done, _) => Done.Instance,
 
@@ -132,7 +138,11 @@ internal static class ReplyCodec
         RemindersChanged changed => new(ReplyCode.Done, N2: changed.Found),
         RemindersClaimed claimed =>
             new(ReplyCode.Done, claimed.First, claimed.LeaderTime, PositionCodec.Encode(claimed.Positions)),
-        SlicesClaimed claimed => new(ReplyCode.Done, claimed.After, claimed.FollowsLoss ? 1 : 0),
+        SlicesClaimed claimed => new(
+            ReplyCode.Done, claimed.After, claimed.FollowsLoss ? 1 : 0,
+            claimed.WantsList ? new byte[] { 1 } : default(ReadOnlyMemory<byte>?)),
+        StoredUnlisted => new(ReplyCode.Done, N1: 1),
+        ListMissing => new(ReplyCode.ListMissing),
 
         DeleteContinues more => new(ReplyCode.More, more.To),
         RemovalContinues more => new(ReplyCode.More, more.From),

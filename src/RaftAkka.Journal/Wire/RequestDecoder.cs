@@ -139,6 +139,8 @@ internal static class RequestDecoder
             },
         FrameKind.StoreOffset => new StoreOffset(
             frame.Name, Worker: frame.N3, Token: frame.N5, Offset: frame.N2, EffectCodec.Decode(frame.Data)),
+        FrameKind.StoreListedOffset => EffectCodec.DecodeListed(frame),
+        FrameKind.ResetWithoutRepeats => new ResetProjection(frame.Name, frame.N2) { DropsRepeats = true },
         FrameKind.PauseProjection when frame.N2 > 0 => new PauseProjection(frame.Name),
         FrameKind.PauseProjection => new ResumeProjection(frame.Name),
         FrameKind.ResetProjection => new ResetProjection(frame.Name, AfterOffset: frame.N2),

@@ -182,6 +182,13 @@ internal static class RequestEncoder
             N5 = claim.Token,
             Data = claim.Tag,
         },
+        StoreOffset { Handled: { } handled } store => OfAll(FrameKind.StoreListedOffset, store.Name) with
+        {
+            N2 = store.Offset,
+            N3 = store.Worker,
+            N5 = store.Token,
+            Data = EffectCodec.Encode(handled, store.Effects),
+        },
         StoreOffset store => OfAll(FrameKind.StoreOffset, store.Name) with
         {
             Level = ContentLevels.OfEffects(store.Effects),
@@ -193,6 +200,8 @@ internal static class RequestEncoder
         PauseProjection pause => OfAll(FrameKind.PauseProjection, pause.Name) with { N2 = 1 },
         ResumeProjection resume => OfAll(FrameKind.PauseProjection, resume.Name),
         RemoveProjection remove => OfAll(FrameKind.RemoveProjection, remove.Name),
+        ResetProjection { DropsRepeats: true } reset =>
+            OfAll(FrameKind.ResetWithoutRepeats, reset.Name) with { N2 = reset.AfterOffset },
         ResetProjection reset => OfAll(FrameKind.ResetProjection, reset.Name) with { N2 = reset.AfterOffset },
         SkipEvent skip => OfAll(FrameKind.SkipEvent, skip.Name) with { N2 = skip.Offset },
         ReadProgress read => OfAll(FrameKind.ReadProgress, read.Name) with { N3 = read.Worker },

@@ -100,6 +100,9 @@ internal enum FrameKind
     ReadUnpurged = 131,
     ListMessagesOfErased = 132,
     ListHolders = 141,
+
+    StoreListedOffset = 146,
+    ResetWithoutRepeats = 147,
 }
 
 /// <summary>
@@ -262,6 +265,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
         >= FrameKind.RegisterView and <= FrameKind.ExportViews => source == Source.All,
         FrameKind.SkipViewEvent or FrameKind.ListSkips => source == Source.All,
+        FrameKind.StoreListedOffset or FrameKind.ResetWithoutRepeats => source == Source.All,
         FrameKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };

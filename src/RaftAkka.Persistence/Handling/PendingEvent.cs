@@ -36,6 +36,6 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 /// <param name="Event">The event.</param>
 /// <param name="Effects">The handler's encoded calls of its context.</param>
 /// <param name="Bytes">About the size of the effects in a command.</param>
-/// <param name="ReminderEdits">The number of changes of reminders in the effects.</param>
+/// <param name="ReminderEdits">The number of messages and changes of reminders in the effects.</param>
 internal sealed record HandledEvent(
     PendingEvent Event, IReadOnlyList<ProjectionEffect> Effects, int Bytes, int ReminderEdits);

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using RaftAkka.Log;
-using RaftAkka.Persistence.Projections;
 using RaftAkka.Platform;
 
 namespace RaftAkka.Persistence.Moving;
@@ -66,10 +65,11 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
                 throw Invalid(
                     $"version {header.Version} of the format has no "
                     + (record.HasHeaders() ? "headers"
-                        : record is RawErase or RawProjection ? "erases"
+                        : record is RawErase ? "erases"
                         : record is RawCatalogEntry ? "catalog"
                         : record is RawReminder { IdempotencyKey: not null } ? "keys of messages"
                         : record is RawPauses or RawReminder ? "status of messages"
+                        : record is RawProjection ? "such record of a projection"
                         : record is RawErasedKeys ? "erased keys"
                         : record is RawAggregate ? "aggregates" : "command ids"));
 
@@ -137,7 +137,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
         RawErase => VersionWithCatalog,
         RawCatalogEntry or RawPauses or RawReminder { Status: not null } => VersionWithCatalog,
         RawReminder { IdempotencyKey: not null } => VersionWithCatalog,
-        RawProjection pair when ProjectionFeed.Owns(pair.Key) => VersionWithCatalog,
+        RawProjection pair when pair.NeedsCatalog() => VersionWithCatalog,
         RawErasedKeys => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,

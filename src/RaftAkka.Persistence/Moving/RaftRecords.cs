@@ -83,6 +83,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         {
             Encode(record);
             _getsCatalog |= record is RawErase or RawErasedKeys or RawReminder { IdempotencyKey: not null };
+            _getsCatalog |= record is RawProjection pair && pair.NeedsCatalog();
             _getsHeaders |= record.HasHeaders();
             _getsCatalog |= record is RawCatalogEntry or RawPauses or RawReminder { Status: not null };
             return record;

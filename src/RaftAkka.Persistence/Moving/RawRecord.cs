@@ -124,6 +124,8 @@ internal sealed record RawGap(long Survived, long Resumed) : RawRecord
 /// <summary>A key and its value in the state of the projections, as they are stored.</summary>
 internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
 {
+    public bool NeedsCatalog() => Copying.ProjectionPairs.NeedsCatalog(Key);
+
     public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
 }
 

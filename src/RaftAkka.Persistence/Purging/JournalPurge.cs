@@ -46,11 +46,13 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         var removed = await RemovedCopy.FindAsync(raft, journal, token).ConfigureAwait(false);
         var patience = Patience ?? _timeout;
         var views = await journal.PurgeViewsAsync(patience, token, removed, requested).ConfigureAwait(false);
+
+        // A projection may send a message when it passes an erased event, so messages come after it.
+        var projections = await ProjectionHolders.ExplainAsync(journal, _start.LastOffset, patience, token)
+            .ConfigureAwait(false);
         List<string> messages = _start.Erases is { Revision: > 0 }
             ? await MessageHolders.ExplainAsync(journal, patience, token).ConfigureAwait(false)
             : [];
-        var projections = await ProjectionHolders.ExplainAsync(journal, _start.LastOffset, patience, token)
-            .ConfigureAwait(false);
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);
         var pass = new Pass(leader.LastIndex, views is not [], messages is not [], projections.Count);
         _last = _last?.Next(pass) ?? pass;

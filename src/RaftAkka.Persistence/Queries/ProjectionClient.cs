@@ -175,17 +175,35 @@ public class ProjectionClient
         ChangeAsync(name, own => new ResumeProjection(own), cancellationToken);
 
     /// <summary>
-    /// Lets a projection begin again, and deletes its totals and its records of skipped events. The events
-    /// that it has emitted stay, so it emits them a second time. A paused projection stays paused.
+    /// Lets a projection begin again, and deletes its totals and its records of skipped events. The handler
+    /// gets the events again, but the journal stores its emitted events, reminders and messages only for the
+    /// events that it has never handled. A paused projection stays paused.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="afterOffset">It begins after it; <see cref="long.MaxValue"/> for the end.</param>
     /// <param name="cancellationToken">Ends the call unless it was sent.</param>
     /// <exception cref="ArgumentOutOfRangeException">The journal has no such offset.</exception>
-    public Task ResetAsync(string name, long afterOffset = 0, CancellationToken cancellationToken = default)
+    /// <exception cref="CommandNotAppliedException">The journal lacks feature level 7.</exception>
+    public Task ResetAsync(
+        string name, long afterOffset = 0, CancellationToken cancellationToken = default) =>
+        ResetAsync(name, repeatEffects: false, afterOffset, cancellationToken);
+
+    /// <inheritdoc cref="ResetAsync(string, long, CancellationToken)"/>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="repeatEffects">
+    /// Whether all events get their emitted events, reminders and messages again, until the next reset.
+    /// </param>
+    /// <param name="afterOffset">It begins after it; <see cref="long.MaxValue"/> for the end.</param>
+    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    public Task ResetAsync(
+        string name, bool repeatEffects, long afterOffset = 0, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterOffset);
-        return ChangeAsync(name, own => new ResetProjection(own, afterOffset), cancellationToken);
+
+        // No event comes again after a reset to the end, so that one needs no feature level.
+        return repeatEffects || afterOffset == long.MaxValue
+            ? ChangeAsync(name, own => new ResetProjection(own, afterOffset), cancellationToken)
+            : ResetWithoutRepeatsAsync(name, afterOffset, cancellationToken);
     }
 
     /// <summary>
@@ -254,6 +272,25 @@ public class ProjectionClient
         var key = KeyOf(name);
         await RegisteredAsync(name).WaitAsync(token).ConfigureAwait(false);
         return key;
+    }
+
+    private async Task ResetWithoutRepeatsAsync(string name, long afterOffset, CancellationToken token)
+    {
+        try
+        {
+            await ChangeAsync(
+                    name, own => new ResetProjection(own, afterOffset) { DropsRepeats = true }, token)
+                .ConfigureAwait(false);
+        }
+        catch (CommandNotAppliedException e) when (e.Kind == FailureKind.Permanent)
+        {
+            throw new CommandNotAppliedException(
+                $"The projection '{name}' was not reset. {e.Message.TrimEnd('.')}. Before feature level 7, a "
+                + "reset repeats the projection's emitted events and reminders. If it has none, or if you "
+                + "want them again, pass --repeat-effects, or repeatEffects: true.",
+                e)
+            { Kind = e.Kind };
+        }
     }
 
     private async Task ChangeAsync(string name, Func<byte[], ProjectionCommand> make, CancellationToken token)

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Serialization;
 using RaftAkka.Cluster.Projections;
@@ -15,20 +16,22 @@ namespace RaftAkka.Cluster.Tests.Projections;
 /// <summary><c>Emit</c> serializes an event at the call.</summary>
 public sealed class EmittedEventTests(SerializingSystem system) : IClassFixture<SerializingSystem>
 {
-    [Fact]
-    public void Each_call_stores_the_state_that_its_event_has_then()
+    [Theory, InlineData(false), InlineData(true)]
+    public void An_object_that_changes_after_the_call_fails_its_event(bool isTagged)
     {
-        var stored = Run(system.System, context =>
+        var failure = Assert.Throws<InvalidOperationException>(() => Run(system.System, context =>
         {
-            var invoice = new Invoice { Lines = ["tea"] };
-            context.Emit("a", invoice);
-            invoice.Lines.Add("cup");
-            context.Emit("a", new Tagged(invoice, ["due"]));
-            invoice.Lines.Clear();
-        });
+            var invoice = new Invoice();
+            context.Emit("a", isTagged ? new Tagged(invoice, ["due"]) : invoice);
+            invoice.Lines.Add("tea");
+        }));
 
-        Assert.Equal("tea | tea,cup", stored);
+        Assert.Matches("has changed its .*Invoice after it passed that object", failure.Message);
     }
+
+    [Fact]
+    public void An_object_that_could_change_but_does_not_is_stored() => Assert.Equal(
+        "tea", Run(system.System, context => context.Emit("a", new Invoice { Lines = ["tea"] })));
 
     [Fact]
     public void A_sequence_that_can_be_read_only_once_is_stored_whole() =>
@@ -114,11 +117,13 @@ public sealed class EmittedEventTests(SerializingSystem system) : IClassFixture<
     private static string Run(ExtendedActorSystem serializers, Action<ProjectionContext> handle)
     {
         var plan = PlanOf(serializers);
-        var effects = new EventEffects(plan, new PendingEvent(1, default));
+        using var handled = new Packer();
+        new EventEncoder(plan.Payloads, () => default).Write(handled.Text("b"), [new Persistent(1, 1, "b")]);
+        var effects = new EventEffects(plan, new PendingEvent(1, handled.ToArray()));
 
         handle(new ProjectionContext { Effects = effects });
 
-        return string.Join(" | ", effects.Finish()!.Effects.Cast<EmitEvent>().Select(TextOf));
+        return string.Join(" | ", effects.Finish().Effects.Cast<EmitEvent>().Select(TextOf));
 
         string TextOf(EmitEvent emitted)
         {

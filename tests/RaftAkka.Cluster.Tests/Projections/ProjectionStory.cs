@@ -22,8 +22,8 @@ internal sealed class ProjectionStory(SimulatedUser user, ExtendedActorSystem sy
 {
     public static readonly byte[] Name = "p"u8.ToArray();
 
-    private readonly CancellationTokenSource _end = new();
     private readonly Payloads _payloads = new(system, null);
+    private CancellationTokenSource _end = new();
     private int _handlers;
 
     public SimulatedUser User => user;
@@ -86,6 +86,13 @@ internal sealed class ProjectionStory(SimulatedUser user, ExtendedActorSystem sy
     {
         _ = new ProjectionWorker(plan, 0).RunAsync(_end.Token);
         return PassAsync(1);
+    }
+
+    /// <summary>Ends the workers that have been started, as a deploy does.</summary>
+    public void StopWorkers()
+    {
+        Dispose();
+        _end = new();
     }
 
     public async Task WriteAsync(string id, params object[] payloads)

@@ -347,8 +347,8 @@ public sealed class ProjectionFeedTests : IDisposable
     private void Write(string id, int first, int count = 1) => _journal.Apply(
         WriteOf(id, first - 1, [.. Enumerable.Range(first, count).Select(at => (at, 0, (string[])[]))]));
 
-    private void Store(long offset, params ProjectionEffect[] effects) =>
-        Assert.IsType<Done>(_journal.Apply(new StoreOffset(P, Worker: 0, Token: 1, offset, effects)));
+    private void Store(long offset, params ProjectionEffect[] effects) => Assert.True(
+        _journal.Apply(new StoreOffset(P, Worker: 0, Token: 1, offset, effects)) is Done or StoredUnlisted);
 
     private Task<EraseContinues?> EraseAsync() => _journal.Client.EraseAsync(Zoe, default);
 

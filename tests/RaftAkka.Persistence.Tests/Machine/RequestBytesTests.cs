@@ -95,6 +95,12 @@ public sealed class RequestBytesTests
         (new ClaimSlices(N, Worker: 3, Token: 5, Data), "4A02 2102 016E 0000030005 DD"),
         (new StoreOffset(N, Worker: 3, Token: 5, Offset: 2, Effects),
             "4A02 2202 016E 0002030005 00016E0301000000 01016E050F0000010100 02016E01DD07 030001DD00"),
+        (new StoreOffset(N, Worker: 3, Token: 5, Offset: 9, [new SendMessages(N, 7, Fingerprint: 6, default)])
+            {
+                Handled = [new(4), new(7, Effects: 1, Slice: 8)],
+            },
+            "4A08 920102 016E 0009030005 05 0400 030108 05016E010607"),
+        (new ResetProjection(N, AfterOffset: 2) { DropsRepeats = true }, "4A08 930102 016E 0002000000"),
         (new PauseProjection(N), "4A02 2302 016E 0001000000"),
         (new ResumeProjection(N), "4A02 2302 016E 0000000000"),
         (new ResetProjection(N, AfterOffset: 2), "4A02 2402 016E 0002000000"),
@@ -215,6 +221,9 @@ public sealed class RequestBytesTests
         (new UnknownOffset(), "020000", typeof(ResetProjection)),
         (new UploadGone(), "030000", typeof(StoreSnapshot)),
         (new NotOwner(), "030000", typeof(StoreOffset)),
+        (new SlicesClaimed(1, FollowsLoss: false) { WantsList = true }, "000100 01", typeof(ClaimSlices)),
+        (new StoredUnlisted(), "000100", typeof(StoreOffset)),
+        (new ListMissing(), "2C0000", typeof(StoreOffset)),
         (new UnknownProjection(), "030000", typeof(PauseProjection)),
         (new HistoryLost(Survived: 1, LastOffset: 2), "040102", typeof(DeleteEvents)),
         (new HistoryErased(LastOffset: 2), "050002", typeof(WriteEvents)),

@@ -44,6 +44,7 @@ public sealed class ProjectionVerbsTests
         Assert.Contains("\"state\":\"current\"", await LineAsync("list", "--json"));
 
         await tool.FailsAsync(1, "beyond the journal's end", "projections", "reset", "sales", "--after", "3");
+        Assert.EndsWith("is reset.", await LineAsync("reset", "sales", "--repeat-effects"));
         await tool.FailsAsync(2, "invalid --after", "projections", "reset", "sales", "--after", "soon");
         await LineAsync("remove", "sales");
         await tool.FailsAsync(1, "has no projection 'sales'", "projections", "pause", "sales");

@@ -7,9 +7,7 @@ using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
-using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -148,10 +146,8 @@ internal readonly struct DecisionEncoder(
         var paces = changes.ConvertAll(PaceOf);
         if (paces.TrueForAll(pace => pace is null)) return null;
 
-        return ReminderEdit.Encode(ReminderEdit.ReadAll(encoded).Zip(paces, (edit, pace) =>
-            pace is not null && edit.AddsQueue
-                ? edit with { Action = ReminderAction.ScheduleInLane, Pace = pace }
-                : edit));
+        return ReminderEdit.Encode(
+            ReminderEdit.ReadAll(encoded).Zip(paces, (edit, pace) => edit.InLane(pace)));
     }
 
     private Pace? PaceOf(ReminderChange change) =>
@@ -172,12 +168,7 @@ internal readonly struct DecisionEncoder(
             var reminder = edits[at].Reminder;
             if (!edits[at].Schedules || TypeOf(reminder) is null) continue;
 
-            var message = MessageHeaders.Join(headers, reminder.Message);
-            if (message.Length > JournalLimits.ReminderBytesMax)
-                throw new ArgumentException(
-                    $"A message or reminder has {message.Length} bytes with its headers; the limit is "
-                    + $"{JournalLimits.ReminderBytesMax}. Make it smaller, or cut them with WithHeaders.");
-            edits[at] = edits[at] with { Reminder = reminder with { Message = message } };
+            edits[at] = edits[at].WithHeaders(headers);
         }
 
         return ReminderEdit.Encode(edits);
@@ -194,14 +185,6 @@ internal readonly struct DecisionEncoder(
         return send.Recipient;
     }
 
-    private Recipient RecipientOf(SendToAggregateStep send)
-    {
-        var target = services.Instance.Types.GetValueOrDefault(send.Aggregate)
-            ?? throw new InvalidOperationException(
-                $"It sends a message to {send.Aggregate.Display()}, which this instance lacks. Call "
-                + $"AddAggregate<{send.Aggregate.Display()}>.");
-        target.RequireId(send.Id);
-        target.RequireHandler(InputKind.Message, send.Message.GetType());
-        return target.RecipientOf(send.Id);
-    }
+    private Recipient RecipientOf(SendToAggregateStep send) =>
+        services.Instance.RecipientOf(send.Aggregate, send.Id, send.Message);
 }

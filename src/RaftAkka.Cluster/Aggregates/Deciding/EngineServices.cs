@@ -7,6 +7,7 @@ using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
@@ -62,6 +63,15 @@ internal sealed record InstanceServices(
         recipient.Options.Paces.GetValueOrDefault(message) is { } pace && !HasTestClock()
             ? pace with { RecipientTimeout = 2 * recipient.Options.HandlerTimeout.Ticks }
             : null;
+
+    /// <summary>Finds the recipient of a message, and throws if that cannot take it.</summary>
+    public Recipient RecipientOf(Type aggregate, string id, object message)
+    {
+        var target = Types.GetValueOrDefault(aggregate) ?? throw IAggregateRecipients.Lacks(aggregate);
+        target.RequireId(id);
+        target.RequireHandler(InputKind.Message, message.GetType());
+        return target.RecipientOf(id);
+    }
 }
 
 /// <summary>What the aggregates of one class share at one instance.</summary>

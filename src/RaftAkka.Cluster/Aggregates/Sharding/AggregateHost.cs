@@ -12,16 +12,19 @@ using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>Starts the aggregates of an application with its actor system, and keeps their time.</summary>
 internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IServiceProvider services)
+    : IAggregateRecipients
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
@@ -31,6 +34,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     private readonly TaskCompletionSource<Dictionary<Type, AggregateRegion>> _regions =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private volatile InstanceServices? _instance;
     private CopyTable? _copies;
     private Dictionary<Type, RemoteRegion>? _remote;
 
@@ -42,6 +46,18 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     /// <summary>Call it once <see cref="Regions"/> has completed.</summary>
     public IAggregateAccess AccessTo(Type aggregate) =>
         _remote is null ? Regions.Result[aggregate] : _remote[aggregate];
+
+    bool IAggregateRecipients.Includes(Recipient recipient) =>
+        recipient.EntityId is not null && added.Any(one => one.Options.Region == recipient.Name);
+
+    (Recipient, Pace?)? IAggregateRecipients.RecipientOf(Type aggregate, string id, object message)
+    {
+        if (_instance is not { } instance) return null;
+
+        var recipient = instance.RecipientOf(aggregate, id, message);
+        instance.Values.RequireNoIgnoredValue(message);
+        return (recipient, instance.PaceOf(instance.Types[aggregate], message.GetType()));
+    }
 
     public void Start(ExtendedActorSystem system)
     {
@@ -72,7 +88,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var (stages, closed) = (new StartStages(system), new ClosedConnections(system));
         var akkaRegions = StartRegions(system, stages, closed);
         var heap = new HeapWatch(() => FloodControl.Scheduler.Post(DropIdleAggregates));
-        var instance = ServicesOf(system, heap);
+        var instance = _instance = ServicesOf(system, heap);
         var types = instance.Types.Values.ToList();
         types.ForEach(instance.Values.RequireTypesOf);
 

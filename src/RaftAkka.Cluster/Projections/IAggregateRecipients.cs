@@ -1,0 +1,19 @@
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>What a projection knows about the aggregates that its instance has added.</summary>
+internal interface IAggregateRecipients
+{
+    static InvalidOperationException Lacks(Type aggregate) => new(
+        $"It sends a message to {aggregate.Display()}, which this instance lacks. Call "
+        + $"AddAggregate<{aggregate.Display()}>.");
+
+    bool Includes(Recipient recipient);
+
+    /// <summary>Makes the checks of an aggregate's <c>Send</c>, and throws if one of them fails.</summary>
+    /// <returns>With the limit of that type of message; null while the aggregates have not started.</returns>
+    (Recipient, Pace?)? RecipientOf(Type aggregate, string id, object message);
+}

@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using Akka.Persistence.Journal;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Notices that a handler has changed an event or a message after the call that took it.</summary>
+internal sealed class MutableValues(Payloads payloads)
+{
+    private static readonly ConcurrentDictionary<Type, bool> IsImmutable = new();
+
+    private readonly List<(object Value, byte[] Encoded)> _values = [];
+
+    /// <param name="value">An event as its adapter has returned it, or a message.</param>
+    /// <param name="encoded">Its effect, which ends with the serializer's bytes.</param>
+    public void Add(object? value, byte[] encoded)
+    {
+        while (value is Tagged tagged) value = tagged.Payload;
+        if (value is null || IsImmutable.GetOrAdd(value.GetType(), type => Immutability.IsImmutable(type)))
+            return;
+
+        // A serializer that encrypts, or a sequence that can be read only once, gives other bytes each time.
+        if (encoded.EndsWith(BytesOf(value))) _values.Add((value, encoded));
+    }
+
+    /// <exception cref="InvalidOperationException">A value now has other bytes.</exception>
+    public void RequireUnchanged()
+    {
+        foreach (var (value, encoded) in _values)
+            if (!encoded.EndsWith(BytesOf(value)))
+                throw new InvalidOperationException(
+                    $"The handler has changed its {value.GetType().Display()} after it passed that object to "
+                    + "Emit, Send or ChangeReminder. Nothing of this event was stored. Fill the object "
+                    + "before the call, and give each call an object of its own.");
+    }
+
+    private byte[] BytesOf(object value)
+    {
+        using var head = new Packer();
+        return payloads.Write(head, value);
+    }
+}

@@ -1,0 +1,145 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>
+/// The events that a projection's handler has ever handled, whatever resets came since. Their emitted events,
+/// reminders and messages are stored, so a replay leaves those out. It exists from feature level 7 on.
+/// </summary>
+/// <remarks>
+/// A worker lists the events that it has handled, so an event that it skips or passes over needs no record.
+/// Workers of 0.8.0, and all workers below level 7, list nothing. Each event up to their offset then counts
+/// as handled, unless they have recorded it as skipped.
+/// </remarks>
+internal sealed class HandledHistory
+{
+    private const byte Listed = (byte)'h';
+    private const byte SkippedUnlisted = (byte)'s';
+
+    private readonly IStateWriter _state;
+    private readonly byte[] _key;
+    private readonly OffsetSet _listed;
+    private readonly OffsetSet _skipped;
+
+    // For each slice, the offset up to which workers have listed nothing.
+    private readonly long[] _unlisted = new long[Slices.Count];
+
+    // The journal's end at the last reset; 0 if that reset has asked for the effects again.
+    private long _replayEnd;
+
+    private HandledHistory(IStateWriter state, ReadOnlySpan<byte> name)
+    {
+        _state = state;
+        _key = Keys.Handled(name);
+        _listed = new OffsetSet(state, [.. _key, Listed]);
+        _skipped = new OffsetSet(state, [.. _key, SkippedUnlisted]);
+    }
+
+    public static HandledHistory? Find(IStateWriter state, ReadOnlySpan<byte> name)
+    {
+        if (state.Find(Keys.Handled(name)) is not { } stored) return null;
+
+        var history = new HandledHistory(state, name);
+        history._replayEnd = Read(stored, history._unlisted);
+        return history;
+    }
+
+    /// <summary>Call it before the record's offsets or its records of skipped events change.</summary>
+    public static HandledHistory Open(IStateWriter state, ReadOnlySpan<byte> name, ProjectionRecord record)
+    {
+        if (Find(state, name) is { } found) return found;
+
+        var history = new HandledHistory(state, name);
+        record.Offsets.CopyTo(history._unlisted, 0);
+        var skipped = new List<long>();
+        using (var skips = state.Scan(Keys.Skipped(name), Keys.EndOf(Keys.Skipped(name))))
+            while (skips.MoveNext()) skipped.Add(SkipDetails.OffsetIn(skips.Value));
+        history._skipped.Add(skipped);
+        history.Write();
+        return history;
+    }
+
+    /// <param name="key">What follows the prefix of <see cref="Keys.Handled"/>.</param>
+    /// <param name="value">Its value.</param>
+    /// <exception cref="InvalidDataException">An imported pair is no part of a history.</exception>
+    public static void Check(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (key.Length == 1 + key[0]) Read(value, new long[Slices.Count]);
+        else if (value.Length != OffsetSet.BlockBytes)
+            throw new InvalidDataException("a block of a projection's handled events has a wrong length");
+    }
+
+    /// <summary>Whether a store may have effects that are stored already, but does not say whose.</summary>
+    public bool NeedsList(StoreOffset store, long after) =>
+        store.Handled is null && after < _replayEnd
+        && store.Effects.Any(effect => effect is EmitEvent or EditReminders);
+
+    /// <summary>The effects of a store, without those of the events that were handled before.</summary>
+    public IReadOnlyList<ProjectionEffect> NewEffectsOf(StoreOffset store)
+    {
+        if (store.Handled is not [var first, ..] || first.Offset > _replayEnd) return store.Effects;
+
+        var (effects, at) = (new List<ProjectionEffect>(), 0);
+        foreach (var handled in store.Handled)
+        {
+            if (handled.Effects > 0 && !Contains(handled))
+                effects.AddRange(store.Effects.Skip(at).Take(handled.Effects));
+            at += handled.Effects;
+        }
+
+        return [.. effects, .. store.Effects.Skip(at)];
+    }
+
+    public void OnStored(StoreOffset store, Slices slices)
+    {
+        if (store.Handled is { } listed)
+        {
+            _listed.Add(listed.Select(handled => handled.Offset));
+            return;
+        }
+
+        // A worker stores a skip with the offset of its event.
+        var skip = store.Effects.OfType<RecordSkip>().FirstOrDefault();
+        if (skip is not null && store.Offset > _unlisted[Slices.Of(skip.Id.Span)])
+            _skipped.Add([store.Offset]);
+        foreach (ref var offset in _unlisted.AsSpan(slices.First..slices.End))
+            offset = Math.Max(offset, store.Offset);
+        Write();
+    }
+
+    /// <param name="replayEnd">The journal's last offset; 0 to store all effects again.</param>
+    public void OnReset(long replayEnd)
+    {
+        _replayEnd = replayEnd;
+        Write();
+    }
+
+    /// <param name="moved">The former offsets of the events behind the gap.</param>
+    /// <param name="move">Gives the new value of an offset.</param>
+    public void OnLoss(List<long> moved, Func<long, long> move)
+    {
+        _listed.Add(moved.Where(_listed.Contains).Select(move));
+        _skipped.Add(moved.Where(_skipped.Contains).Select(move));
+        foreach (ref var offset in _unlisted.AsSpan()) offset = move(offset);
+        OnReset(move(_replayEnd));
+    }
+
+    private static long Read(ReadOnlySpan<byte> stored, long[] unlisted)
+    {
+        var fields = new Unpacker(stored);
+        var replayEnd = fields.Number();
+        while (fields.HasMore) unlisted.AsSpan((int)fields.Number(Slices.Count - 1)).Fill(fields.Number());
+        return replayEnd;
+    }
+
+    private bool Contains(HandledOffset handled) => _listed.Contains(handled.Offset)
+        || (handled.Offset <= _unlisted[handled.Slice] && !_skipped.Contains(handled.Offset));
+
+    private void Write()
+    {
+        using var fields = new Packer();
+        _state.Put(_key, Slices.WriteOffsets(fields.Number(_replayEnd), _unlisted).Written);
+    }
+}
