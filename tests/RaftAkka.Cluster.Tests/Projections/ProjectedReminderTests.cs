@@ -1,5 +1,6 @@
 using Akka.Persistence.Query;
 using RaftAkka.Client;
+using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
@@ -106,6 +107,28 @@ public sealed class ProjectedReminderTests(SerializingSystem system) : IClassFix
         Assert.Equal((1, 0), (await CountRemindersAsync(story), (await story.StatusAsync()).Failures.Count));
     });
 
+    [Fact]
+    public void Without_its_feature_level_a_message_waits_visibly_and_is_not_skipped() => Tell(async story =>
+    {
+        var servers = new OlderServer(story.User.Client);
+        await story.WriteAsync("a", "r");
+        var plan = story.PlanOf(
+            (_, context) =>
+            {
+                context.Send<Aggregate<int>>("ann", 1);
+                return Task.CompletedTask;
+            },
+            Skipping, servers);
+        await story.StartAsync(plan with { EncodeReminder = Encode, Aggregates = new AnyAggregate() });
+
+        Assert.Matches("waits to store .*event 1 of \"a\".*Upgrade", await story.FailureAsync());
+
+        servers.IsUpgraded = true;
+        await story.PassAsync(2);
+        Assert.Equal(["1 gets r"], story.Steps);
+        Assert.Equal((1, 0), (await CountRemindersAsync(story), (await story.StatusAsync()).Failures.Count));
+    });
+
     private static Task Remind(EventEnvelope envelope, ProjectionContext context)
     {
         var recipient = Recipient.Actor((string)envelope.Event);
@@ -126,6 +149,14 @@ public sealed class ProjectedReminderTests(SerializingSystem system) : IClassFix
         change.Target with { Message = [1, 0] }, Limit: _pendingMax)]);
 
     private void Tell(Func<ProjectionStory, Task> story) => ProjectionStory.Run(system, story);
+
+    private sealed class AnyAggregate : IAggregateRecipients
+    {
+        public bool Includes(Recipient recipient) => true;
+
+        public (Recipient, Pace?)? RecipientOf(Type aggregate, string id, object message) =>
+            (Recipient.Entity("any", id), null);
+    }
 
     private sealed class OlderServer(IRaftClient servers) : IRaftClient
     {

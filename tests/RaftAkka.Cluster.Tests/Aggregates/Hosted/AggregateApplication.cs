@@ -29,16 +29,16 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
 
     public static async Task<AggregateApplication> StartAsync(
         Action<RaftClusterOptions> locate, Action<IServiceCollection> add,
-        Action<AkkaConfigurationBuilder>? configure = null)
+        Action<AkkaConfigurationBuilder>? configure = null, bool hasTestKit = true)
     {
-        var host = Build(locate, add, configure);
+        var host = Build(locate, add, configure, hasTestKit);
         await host.StartAsync();
         return new AggregateApplication(host);
     }
 
     public static IHost Build(
         Action<RaftClusterOptions> locate, Action<IServiceCollection> add,
-        Action<AkkaConfigurationBuilder>? configure = null)
+        Action<AkkaConfigurationBuilder>? configure = null, bool hasTestKit = true)
     {
         var typed = new TypedValueOptions(typeof(Course).Assembly)
         {
@@ -49,8 +49,9 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
             add(services);
             services.AddPatientAkka("studio", akka =>
             {
+                if (hasTestKit) akka.WithExtension<JournalTestKitProvider>();
                 akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
-                    .WithExtension<JournalTestKitProvider>().WithTypedValues(typed)
+                    .WithTypedValues(typed)
                     .WithRaftCluster(locate + (options => options.Journal = Tag));
                 configure?.Invoke(akka);
             });

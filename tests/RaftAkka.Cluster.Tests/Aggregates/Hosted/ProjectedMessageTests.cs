@@ -13,6 +13,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Headers;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -91,6 +92,39 @@ public sealed class ProjectedMessageTests : IDisposable
         await messages.RetryAsync(failing.Recipient, failing.Key);
         await application.Kit.RunRemindersAsync(TimeSpan.FromMinutes(5));
         Assert.Equal(["a", "b"], await ItemsAsync(application, "ann"));
+    }
+
+    [Fact]
+    public async Task An_event_that_is_erased_before_the_projection_gets_it_still_sends()
+    {
+        await using var application = await StartAsync();
+        await RaftProjections.Get(application.System).PauseAsync("royalties");
+        await application.ClientOf<Author>().ExecuteAsync("shop-1", new Sell("ann", ["a", "a"]), "key");
+        await application.ClientOf<Author>().EraseAsync("shop-1");
+
+        await RaftProjections.Get(application.System).ResumeAsync("royalties");
+        await application.Kit.RunProjectionAsync("royalties");
+        await application.Kit.RunRemindersAsync();
+
+        Assert.Equal(["a", "a"], await ItemsAsync(application, "ann"));
+        Assert.Equal(2, _payouts.Keys.Distinct().Count());
+    }
+
+    [Fact]
+    public async Task Paced_messages_wait_in_their_lane()
+    {
+        await using var application = await StartAsync(isPaced: true);
+
+        foreach (var author in (string[])["ann", "bob", "cy"])
+            await application.ClientOf<Author>().ExecuteAsync("shop-1", new Sell(author, ["a"]));
+        await RaftProjections.Get(application.System).WaitForEndAsync("royalties", Patience.Limit);
+
+        var pending = await Within.Eventually(
+            "the first arrives",
+            () => RaftPersistence.Get(application.System).GetMessages().ListAsync().ToListAsync().AsTask(),
+            all => all.Count == 2);
+        Assert.All(pending, one => Assert.Equal(MessageState.Paced, one.State));
+        Assert.Single(_payouts.Keys);
     }
 
     [Fact]
@@ -193,20 +227,24 @@ public sealed class ProjectedMessageTests : IDisposable
     private static Task<ImmutableList<string>> ItemsAsync(AggregateApplication application, string id) =>
         application.ClientOf<Author>().QueryAsync(id, new GetStatement());
 
-    private Task<AggregateApplication> StartAsync(string directory = "data") =>
+    private Task<AggregateApplication> StartAsync(string directory = "data", bool isPaced = false) =>
         AggregateApplication.StartAsync(
             cluster =>
             {
                 cluster.Servers.Add(_server);
                 (cluster.DataDirectory, cluster.Address) = (_folder[directory], _server);
             },
-            services => services.AddSingleton(_payouts).AddAggregate<Author>("author")
-                .AddEventHeaders(_ => new() { ["user"] = "u-1" }),
+            services => services.AddSingleton(_payouts).AddEventHeaders(_ => new() { ["user"] = "u-1" })
+                .AddAggregate<Author>("author", options =>
+                {
+                    if (isPaced) options.Limit<Royalty>(perSecond: 0.001);
+                }),
             akka => akka.WithProjection("royalties", Project, options =>
             {
                 (options.Workers, options.EventTypes) = (1, [typeof(Sold)]);
                 (options.OnFailure, options.Attempts) = (ProjectionFailure.Skip, 1);
-            }));
+            }),
+            hasTestKit: !isPaced);
 
     private sealed class Payouts
     {
