@@ -19,12 +19,9 @@ namespace RaftAkka.Views.Models;
 /// <see cref="Collations"/> of their types. As an extension of a context's options, it adds itself to that
 /// context's conventions, and adds the translation of its queries.
 /// </summary>
-internal sealed class InvariantConvention
-    : IDbContextOptionsExtension, IConventionSetPlugin, IModelFinalizingConvention
+internal sealed class InvariantConvention : ConventionExtension
 {
-    public DbContextOptionsExtensionInfo Info => new ExtensionInfo(this);
-
-    public void ApplyServices(IServiceCollection services)
+    public override void ApplyServices(IServiceCollection services)
     {
         new EntityFrameworkRelationalServicesBuilder(services)
             .TryAdd<IConventionSetPlugin, InvariantConvention>()
@@ -35,17 +32,7 @@ internal sealed class InvariantConvention
             ServiceDescriptor.Scoped<IQueryTranslationPreprocessorFactory, RewritingPreprocessors>());
     }
 
-    public void Validate(IDbContextOptions options)
-    {
-    }
-
-    public ConventionSet ModifyConventions(ConventionSet conventionSet)
-    {
-        conventionSet.Add(this);
-        return conventionSet;
-    }
-
-    public void ProcessModelFinalizing(
+    public override void ProcessModelFinalizing(
         IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
     {
         // A foreign key has the converter of its principal, so this reads all of them before it changes one.
@@ -87,21 +74,4 @@ internal sealed class InvariantConvention
                 typeof(InvariantConverter<,>).MakeGenericType(
                     converter.ModelClrType, converter.ProviderClrType),
                 converter)!;
-
-    private sealed class ExtensionInfo(IDbContextOptionsExtension extension)
-        : DbContextOptionsExtensionInfo(extension)
-    {
-        public override bool IsDatabaseProvider => false;
-
-        public override string LogFragment => "";
-
-        public override int GetServiceProviderHashCode() => 0;
-
-        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) =>
-            other is ExtensionInfo;
-
-        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo)
-        {
-        }
-    }
 }

@@ -12,50 +12,20 @@ namespace RaftAkka.Views.Models;
 /// then lose an update, or keep a row that it has to erase. Contexts with this extension have services of
 /// their own, so they share neither the model nor a compiled query with the application's queries.
 /// </summary>
-internal sealed class WithoutQueryFilters
-    : IDbContextOptionsExtension, IConventionSetPlugin, IModelFinalizingConvention
+internal sealed class WithoutQueryFilters : ConventionExtension
 {
-    public DbContextOptionsExtensionInfo Info => new ExtensionInfo(this);
-
     public static bool HasFilters(IReadOnlyModel model) =>
         model.GetEntityTypes().Any(type => type.GetDeclaredQueryFilters().Count > 0);
 
-    public void ApplyServices(IServiceCollection services) =>
+    public override void ApplyServices(IServiceCollection services) =>
         new EntityFrameworkServicesBuilder(services).TryAdd<IConventionSetPlugin, WithoutQueryFilters>();
 
-    public void Validate(IDbContextOptions options)
-    {
-    }
-
-    public ConventionSet ModifyConventions(ConventionSet conventionSet)
-    {
-        conventionSet.Add(this);
-        return conventionSet;
-    }
-
-    public void ProcessModelFinalizing(
+    public override void ProcessModelFinalizing(
         IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
     {
         foreach (var type in ((IMutableModel)modelBuilder.Metadata).GetEntityTypes())
             foreach (var filter in type.GetDeclaredQueryFilters().ToList())
                 if (filter.Key is { } key) type.SetQueryFilter(key, null);
                 else type.SetQueryFilter(null);
-    }
-
-    private sealed class ExtensionInfo(IDbContextOptionsExtension extension)
-        : DbContextOptionsExtensionInfo(extension)
-    {
-        public override bool IsDatabaseProvider => false;
-
-        public override string LogFragment => "";
-
-        public override int GetServiceProviderHashCode() => 0;
-
-        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) =>
-            other is ExtensionInfo;
-
-        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo)
-        {
-        }
     }
 }
