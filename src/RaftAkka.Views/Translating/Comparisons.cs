@@ -74,21 +74,6 @@ internal sealed class Comparisons(Func<Expression, Expression> rewrite)
     private static bool Fits(Expression node, bool isEnum) =>
         node is ConstantExpression constant && (isEnum || constant.Value is null or (> 0 and < 0xD800));
 
-    // EF Core has evaluated all values but those of a row, and those of the clock, which are static.
-    private static bool IsDateOfRow(Expression? node, bool isDate = false) => node switch
-    {
-        null => false,
-        UnaryExpression cast => IsDateOfRow(cast.Operand, isDate),
-        MethodCallExpression { Object: { } time } => IsDateOfRow(time, isDate),
-        MemberExpression { Member: var member } access => IsDateOfRow(
-            access.Expression,
-            isDate || (member.Name == nameof(DateTime.Date) && member.DeclaringType!.IsScalar())),
-        _ => isDate,
-    };
-
-    private static MethodCallExpression WallClock(Expression time) =>
-        Markers.Call(nameof(Markers.WallClock), time.Type, time);
-
     private static Type NumberOf(Type type) => Type.GetTypeCode(type.Plain()) switch
     {
         >= TypeCode.Char and <= TypeCode.Int32 => typeof(int),
@@ -114,9 +99,8 @@ internal sealed class Comparisons(Func<Expression, Expression> rewrite)
                 : Expression.Constant(false);
         if (Collations.For(type) is not null) return Compare(kind, left, right);
 
-        // As an instant, the local midnight of DateTime.Today would equal no row's date.
-        if (type == typeof(DateTime) && IsDateOfRow(node.Left)) right = WallClock(right);
-        else if (type == typeof(DateTime) && IsDateOfRow(node.Right)) left = WallClock(left);
+        if (RowDates.Includes(node.Left)) right = RowDates.WallClock(right);
+        else if (RowDates.Includes(node.Right)) left = RowDates.WallClock(left);
 
         return kind is not (Equal or NotEqual) && Scalars.Unsorted.Contains(type)
             ? IfSorted(left, right, Compare(kind, left, right), Exactly(node))

@@ -56,7 +56,10 @@ internal static class QueryOperators
         OperationBuilder.Build(operation, one => one)!;
 
     // Within a join's key or an IN, EF Core lets a comparison be NULL, and leaves out its parentheses.
-    private static Expression Opaque(Expression value) => IsColumn(value) ? value : Sealed(value);
+    private static Expression Opaque(Expression value) =>
+        IsColumn(value) || value is MethodCallExpression { Method.Name: nameof(Markers.WallClock) }
+            ? value
+            : Sealed(value);
 
     private static Expression Sealed(Expression value) => Computed(Expression.Convert(value, value.Type));
 

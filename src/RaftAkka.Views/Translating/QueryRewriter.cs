@@ -44,7 +44,7 @@ internal sealed class QueryRewriter : ExpressionVisitor
         : base.VisitNew(node);
 
     protected override Expression VisitMethodCall(MethodCallExpression node) =>
-        QueryOperators.Correct((MethodCallExpression)base.VisitMethodCall(node));
+        QueryOperators.Correct((MethodCallExpression)base.VisitMethodCall(RowDates.Mark(node)));
 
     private static bool HasCollation(Type type) =>
         type == typeof(string) || type == typeof(char) || Collations.For(type) is not null;

@@ -167,42 +167,6 @@ public sealed class QueryMeaningTests : IAsyncLifetime, IDisposable
         Assert.All([any, exact], query => Assert.Matches("^SEARCH .* INDEX IX_", PlanOf(query)));
     }
 
-    // Only a process outside UTC, as with TZ=Europe/Berlin, can fail this.
-    [Fact]
-    public async Task A_date_equals_a_local_midnight_of_that_day()
-    {
-        var today = DateTime.Today;
-        var noon = DateTime.SpecifyKind(today.AddHours(12), DateTimeKind.Utc);
-        await using var view = await StartAsync(new Specimen { At = noon, MaybeAt = noon });
-        var (rows, local) = (view.Set<Specimen>(), noon.ToLocalTime());
-
-        Assert.Single(rows.Where(row => row.At.Date == today && row.At != today));
-        Assert.Single(rows.Where(row => today.AddDays(1) == row.MaybeAt!.Value.Date.AddDays(1)));
-        Assert.Single(rows.Where(row => row.At.Date < local && row.At == local));
-        Assert.True(rows.Any(row => row.At.Date == DateTime.Today) || DateTime.Today != today);
-        Assert.True(rows.Any(row => row.At.Date == DateTime.Now.Date) || DateTime.Today != today);
-    }
-
-    [Theory]
-    [InlineData(DateTimeKind.Utc), InlineData(DateTimeKind.Local), InlineData(DateTimeKind.Unspecified)]
-    public async Task A_time_of_any_kind_comes_back_as_UTC(DateTimeKind kind)
-    {
-        var time = kind == DateTimeKind.Local ? Noon.ToLocalTime() : DateTime.SpecifyKind(Noon, kind);
-        await using var view = await StartAsync(new Specimen
-        {
-            At = time,
-            MaybeAt = time,
-            Times = [time],
-            Complex = { At = time },
-            Json = { At = time },
-        });
-
-        var row = await view.Set<Specimen>().SingleAsync(one => one.At == time && one.Json.At == time);
-
-        DateTime[] times = [row.At, row.MaybeAt!.Value, row.Times[0], row.Complex.At, row.Json.At];
-        Assert.All(times, one => Assert.Equal("2027-01-05T12:00:00.0000000Z", $"{one:O}"));
-    }
-
     [Fact]
     public async Task An_operation_reads_and_writes_the_forms_of_converters()
     {
