@@ -8,6 +8,7 @@ using RaftAkka.Cluster.Projections;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Headers;
 using RaftAkka.Settings;
 
@@ -43,6 +44,7 @@ public static class AggregateHosting
                 .AddHostedService(provider => provider.GetRequiredService<HostStart>())
                 .AddHealthChecks().AddCheck<AggregateHealth>(AggregateHealth.Name);
 
+        services.AddSingleton(new AggregatePrefix(added.Class, added.Options.IdPrefix));
         return services.AddSingleton(added).AddSingleton<IAggregateClient<TAggregate>>(provider =>
             new AggregateClient<TAggregate>(
                 provider.GetRequiredService<AggregateHost>(), added.Options.CallTimeout));

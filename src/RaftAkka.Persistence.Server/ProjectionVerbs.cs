@@ -27,6 +27,8 @@ internal sealed class ProjectionVerbs(ToolConsole console)
 
     private readonly Argument<string> _offset = new("OFFSET") { Description = "The event's offset." };
 
+    private readonly Argument<string> _class = new("CLASS") { Description = "The class's stored name." };
+
     private readonly Option<string> _prefix = new("--prefix")
     {
         Description = "Show only the keys that begin with this text.",
@@ -53,6 +55,12 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 + "is recorded as skipped.",
             SkipAsync, "sales 42");
         skip.Add(_offset);
+        var drop = Named(
+            "drop-class", "Lets a projection pass over the events of a class that another release has "
+                + "listed, and the running one lacks. Only a reset brings those events back. A release that "
+                + "has the class lists it again when it starts.",
+            DropClassAsync, "sales OrderRefunded");
+        drop.Add(_class);
         var totals = Reading(
             "totals", "Shows the running totals that a projection has computed, each with its key.",
             (run, client, name) => WriteAsync(run, TotalsAsync(run, client, name), "KEY", "TOTAL"));
@@ -84,10 +92,10 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             Change("resume", "resumed", "Lets a paused projection continue.",
                 (run, client, name) => client.ResumeAsync(name, run.Stop)),
             skip,
+            drop,
             reset,
-            Change("remove", "removed", "Removes a projection. If an instance of your application still runs "
-                + "the projection, that instance recreates the projection, which then starts from the "
-                + "beginning.",
+            Change("remove", "removed", "Removes a projection. It fails while an instance of your "
+                + "application still runs the projection, and needs 5 s to rule that out.",
                 (run, client, name) => client.RemoveAsync(name, run.Stop)),
         };
     }
@@ -145,6 +153,15 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             $"The projection '{name}' has skipped the event at offset {offset}.");
     }
 
+    private async Task DropClassAsync(VerbRun run, ProjectionClient client, string name)
+    {
+        var eventClass = run.Line.GetRequiredValue(_class);
+        await client.DropClassAsync(name, eventClass, run.Stop);
+        Write(
+            run, new { name, done = "dropped", eventClass },
+            $"The projection '{name}' no longer waits for the class {eventClass}.");
+    }
+
     private Verb Change(string verb, string done, string description, Work work) =>
         Named(verb, description, async (run, client, name) =>
         {
@@ -170,7 +187,8 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 await work(run, new ProjectionClient(() => run.Journal), run.Line.GetRequiredValue(name));
                 return ExitCode.Done;
             }
-            catch (Exception e) when (e is KeyNotFoundException or ArgumentException)
+            catch (Exception e)
+                when (e is KeyNotFoundException or ArgumentException or ProjectionRunsException)
             {
                 throw ToolException.Failed(MessageText.Line(e.Message));
             }

@@ -64,6 +64,8 @@ public sealed class RaftViews : IExtension
         options ??= new ViewOptions();
         RaftPersistence.Get(_system);
         var services = HandlerScope.ServicesOf(_system);
+        var ids = options.Ids.Mistakes().Any() ? null : options.Ids.Resolve(_system);
+        if (ids is not null) options = options.With(ids);
         var contexts = new ViewContexts<TContext>(services);
         List<string> mistakes = [.. Mistakes(name, directory, options), .. contexts.Mistakes()];
         mistakes.AddRange(VaryingHandler.MistakesOf(typeof(THandler), typeof(TContext), _system));
@@ -82,6 +84,7 @@ public sealed class RaftViews : IExtension
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin), log)
         {
             Manifests = [.. options.EventManifests],
+            Ids = ids is { Foreign: [_, ..] } ? ids : null,
         };
         var ofTest = NodeRuntime.Of(_system).Find<ITestEnvironment>()?.Directory;
         var folder = Path.Combine(ofTest ?? directory, $"view-{name}");
@@ -113,7 +116,7 @@ public sealed class RaftViews : IExtension
             log.Info("The view {0} handles one event at a time, because its model has {1}.", name, obstacle);
         if (code.WholeBuildReason is { } reason)
             log.Info("Each new build of the application rebuilds the view {0}, because {1}.", name, reason);
-        view.Plan.Release = options.EventTypes.Count > 0
+        view.Plan.Release = options.EventTypes.Count > 0 || options.Tag is not null
             ? connection.Release.GateOf(options.Declare(name))
             : connection.Release.Gate;
         view.Start(_system);
@@ -201,7 +204,8 @@ public sealed class RaftViews : IExtension
             yield return $"Its name is invalid. Expected 1 to {JournalLimits.ProjectionNameMax} letters, "
                 + "digits, dots, dashes or underscores.";
         if (string.IsNullOrWhiteSpace(directory)) yield return "Its directory is missing.";
-        foreach (var mistake in options.Mistakes()) yield return mistake;
+        foreach (var mistake in options.Mistakes().Concat(options.Ids.MissingIn(_system)))
+            yield return mistake;
 
         var plugin = options.JournalPluginId;
         if (string.IsNullOrEmpty(plugin) || !JournalConnection.Of(_system, plugin).IsConfigured)

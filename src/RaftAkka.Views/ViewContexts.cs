@@ -78,6 +78,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         new("IdPrefixes or Tag", [Convert.ToHexString(options.Selection.Encode())]),
         new(nameof(options.EventTypes), AsSet(options.EventTypes.Select(type => $"{type}"))),
         new(nameof(options.EventManifests), AsSet(options.EventManifests)),
+        .. options.ForeignPrefixes.Select(prefix => new LayoutPart($"the ids under '{prefix}'", ["unread"])),
 
         // Before 0.9.0, the filters have hidden rows from the handler.
         .. _hasFilters ? [new("the rows that its handler sees", ["all"])] : (LayoutPart[])[],

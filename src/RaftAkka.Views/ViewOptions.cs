@@ -1,15 +1,20 @@
 using System.Text;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Views;
 
-/// <summary>The settings of a view. A change of the first six builds a new file.</summary>
+/// <summary>
+/// The settings of a view. A change of what it reads, or of its version, builds a new file.
+/// </summary>
 public sealed record ViewOptions
 {
+    private IReadOnlyList<Type> _aggregates = [];
+
     /// <summary>
     /// Raise it if a setting changes the rows of old events. A change of the code builds a new file by
     /// itself. Default 1.
@@ -19,11 +24,18 @@ public sealed record ViewOptions
     /// <summary>
     /// The beginnings of the persistence ids that the view reads; by default none, for all ids. The journal
     /// keeps their events when an actor deletes them. No view reads the events of Akka.Cluster.Sharding.
+    /// For the ids of an aggregate, call <see cref="From"/> instead.
     /// </summary>
     public IReadOnlyList<string> IdPrefixes { get; set; } = [];
 
     /// <summary>Limits the events that it reads, and that are kept, to a tag. Default null.</summary>
     public string? Tag { get; set; }
+
+    /// <summary>
+    /// Whether it may start with a <see cref="Tag"/> that no event has yet, although the journal has no event
+    /// adapter. Set it if your code stores <c>Tagged</c> events itself. Default false.
+    /// </summary>
+    public bool AllowsUnusedTag { get; set; }
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
@@ -77,16 +89,40 @@ public sealed record ViewOptions
         Encoding.UTF8.GetBytes(Tag ?? ""),
         [.. IdPrefixes.Distinct().Order(StringComparer.Ordinal).Select(Encoding.UTF8.GetBytes)]);
 
+    internal IdChoice Ids => new(IdPrefixes, _aggregates);
+
+    /// <summary>The prefixes of other aggregates, whose events the servers send, too.</summary>
+    internal IReadOnlyList<string> ForeignPrefixes { get; private init; } = [];
+
+    /// <summary>Adds the ids of an aggregate to those that the view reads.</summary>
+    /// <typeparam name="TAggregate">A class that the host adds with <c>AddAggregate</c>.</typeparam>
+    /// <returns>The same options.</returns>
+    public ViewOptions From<TAggregate>()
+        where TAggregate : class
+    {
+        _aggregates = [.. _aggregates, typeof(TAggregate)];
+        return this;
+    }
+
+    /// <summary>A copy that has the prefixes of its aggregates. An empty one stands for all ids.</summary>
+    internal ViewOptions With(IdFilter ids) => this with
+    {
+        IdPrefixes = ids.Prefixes.Contains("") ? [] : ids.Prefixes,
+        ForeignPrefixes = ids.Foreign,
+    };
+
     internal DeclaredReader Declare(string name) =>
-        new(EventConsumer.View, name, JournalPluginId, EventTypes);
+        new(EventConsumer.View, name, JournalPluginId, EventTypes)
+        {
+            RequiredTag = AllowsUnusedTag ? null : Tag,
+        };
 
     internal IEnumerable<string> Mistakes()
     {
         if (Version < 0) yield return $"The version is {Version}. Expected 0 or more.";
         if (Tag is not null && Encoding.UTF8.GetByteCount(Tag) is 0 or > JournalLimits.TagBytesMax)
             yield return "The tag is empty or too long. Expected 1 to 1024 bytes, or null for all events.";
-        if (IdPrefixes is null || IdPrefixes.Any(string.IsNullOrEmpty))
-            yield return "An id prefix is null or empty. Expected a text, or no prefixes for all ids.";
+        if (Ids.Mistakes().FirstOrDefault() is { } ofPrefixes) yield return ofPrefixes;
         else if (Selection.Encode().Length is > ViewSelection.BytesMax and var bytes)
             yield return $"The tag and prefixes take {bytes} bytes; the limit is {ViewSelection.BytesMax}.";
         if (EventManifests is null || EventManifests.Any(string.IsNullOrEmpty))

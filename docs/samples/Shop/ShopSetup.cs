@@ -19,7 +19,7 @@ public static class ShopSetup
         services.AddAggregate<Order>(Order.Name);
         services.AddView<OrderList, OrderRows>("orders", Path.Combine(dataDirectory, "views"), view =>
         {
-            view.IdPrefixes = [Order.IdPrefix];
+            view.From<Order>();
             view.EventTypes = [typeof(Placed), typeof(Paid), typeof(Expired)];
         });
     }

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
@@ -12,9 +13,12 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
 
+/// <summary>A node that has started later has changed the projection's tag.</summary>
+internal sealed class TagReplacedException(string message) : InvalidOperationException(message);
+
 /// <summary>
 /// Looks after a projection on one node: registers it, keeps its workers alive, and measures its lag. All
-/// nodes follow the number of workers in the journal, so an old and a new number never compete for slices.
+/// nodes follow the tag and the number of workers in the journal, so an old and a new one never compete.
 /// </summary>
 internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 {
@@ -23,7 +27,8 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
     private static readonly Meter Meter = NewMeter();
 
     private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool _isRegistered;
+    private readonly WorkerHost _workers = new(system, plan);
+    private volatile bool _isRegistered;
     private bool _hasCoordinator;
 
     public ProjectionPlan Plan => plan;
@@ -42,7 +47,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
         GC.KeepAlive(Meter);
         try
         {
-            for (Action<int>? start = null; ; await plan.DelayAsync(Interval, stop).ConfigureAwait(false))
+            for (; ; await plan.DelayAsync(Interval, stop).ConfigureAwait(false))
             {
                 try
                 {
@@ -50,9 +55,10 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                     var status = await RegisterAsync(stop).ConfigureAwait(false);
 
                     // Only a node that can run the projection gets workers.
+                    if (status.Tag != plan.Options.Tag) _workers.Leave();
+                    RequireTag(status);
                     if (Collision is null)
-                        start ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
-                    for (var worker = 0; worker < status.Workers; worker++) start?.Invoke(worker);
+                        await _workers.KeepAsync(status.Workers, stop).ConfigureAwait(false);
                     (Latest[this], Failure) = (status, null);
                 }
                 catch (Exception e) when (!stop.IsCancellationRequested)
@@ -76,11 +82,20 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
         }
     }
 
-    /// <summary>Why this node cannot run the journal's projection of its name; null if it can.</summary>
-    public string? Mismatch(ProjectionStatus stored) => stored.Tag == plan.Options.Tag ? null
-        : $"The projection '{plan.Name}' has offsets for {Describe(stored.Tag)}, and this node wants "
-        + $"{Describe(plan.Options.Tag)}. Give the new projection another name. Or stop the old one "
-        + $"everywhere, and run 'raftakka-journal projections remove {plan.Name}'.";
+    /// <exception cref="InvalidOperationException">The journal's projection has another tag.</exception>
+    public void RequireTag(ProjectionStatus stored)
+    {
+        if (stored.Tag == plan.Options.Tag) return;
+
+        var facts = $"The projection '{plan.Name}' has offsets for {Describe(stored.Tag)}, and this node "
+            + $"wants {Describe(plan.Options.Tag)}, so it runs no workers.";
+        throw _isRegistered
+            ? new TagReplacedException(
+                $"{facts} The node that starts last decides. Finish the rollout, or restart this node.")
+            : new InvalidOperationException(
+                $"{facts} A tag can only change once the journal has adopted feature level 7. Keep the old "
+                + "tag until 'raftakka-journal status' shows that level.");
+    }
 
     private static string Describe(string? tag) =>
         tag is null ? "all events" : $"the tag '{MessageText.Line(tag)}'";
@@ -114,7 +129,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
         }
     }
 
-    // Only a start sets the number of workers. Later looks register again if the projection was removed.
+    // Only a start sets the tag and the workers. Later looks register again if the projection was removed.
     private async Task<ProjectionStatus> RegisterAsync(CancellationToken stop)
     {
         while (true)
@@ -122,8 +137,13 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
             if (await plan.Client.ReadAsync(plan.Key, stop).ConfigureAwait(false) is { } progress)
             {
                 var status = ProjectionClient.StatusOf(plan.Name, progress);
-                if (Mismatch(status) is { } mismatch) throw new InvalidOperationException(mismatch);
-                if (_isRegistered |= status.Workers == plan.Options.Workers) return status;
+                var hasTag = status.Tag == plan.Options.Tag;
+                if (_isRegistered |= hasTag && status.Workers == plan.Options.Workers) return status;
+
+                // Below feature level 7, the journal keeps a projection's first tag.
+                if (!hasTag
+                    && await plan.Client.Journal.ReadRevisionAsync(stop).ConfigureAwait(false) is null)
+                    return status;
             }
 
             var command = new RegisterProjection(plan.Key, plan.Tag, plan.Options.Workers);

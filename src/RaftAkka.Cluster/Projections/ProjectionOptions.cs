@@ -1,6 +1,9 @@
 using System.Text;
+using Akka.Event;
+using Akka.Persistence.Journal;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
 using RaftAkka.Persistence.Projections;
@@ -21,8 +24,25 @@ public enum ProjectionFailure
 /// <summary>The settings of a projection. In HOCON, their names are like <c>on-failure</c>.</summary>
 public sealed record ProjectionOptions
 {
-    /// <summary>The tag of the events; by default null, for all events. It cannot change later.</summary>
+    private IReadOnlyList<Type> _aggregates = [];
+
+    /// <summary>
+    /// The beginnings of the persistence ids that the projection reads; by default none, for all ids. For
+    /// the ids of an aggregate, call <see cref="From"/> instead.
+    /// </summary>
+    public IReadOnlyList<string> IdPrefixes { get; set; } = [];
+
+    /// <summary>
+    /// The tag of the events; by default null, for all events. After a change, the projection continues from
+    /// its offset. The node that starts last decides.
+    /// </summary>
     public string? Tag { get; set; }
+
+    /// <summary>
+    /// Whether it may start with a <see cref="Tag"/> that no event has yet, although the journal has no event
+    /// adapter. Set it if your code stores <c>Tagged</c> events itself. Default false.
+    /// </summary>
+    public bool AllowsUnusedTag { get; set; }
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
@@ -79,16 +99,34 @@ public sealed record ProjectionOptions
 
     internal byte[] TagBytes => Packer.Name(Tag ?? "", "tag", JournalLimits.TagBytesMax);
 
+    internal IdChoice Ids => new(IdPrefixes, _aggregates);
+
+    /// <summary>How long a node runs no workers after one has waited for a class. Tests lower it.</summary>
+    internal TimeSpan Absence { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Adds the ids of an aggregate to those that the projection reads.</summary>
+    /// <typeparam name="TAggregate">A class that the host adds with <c>AddAggregate</c>.</typeparam>
+    /// <returns>The same options.</returns>
+    public ProjectionOptions From<TAggregate>()
+        where TAggregate : class
+    {
+        _aggregates = [.. _aggregates, typeof(TAggregate)];
+        return this;
+    }
+
     internal static ProjectionOptions Read(SettingReader section)
     {
         section.RefuseUnknown([
             "handler", "tag", "workers", "on-failure", "attempts", "min-backoff", "max-backoff", "max-lag",
             "handler-timeout", "role", "journal-plugin-id", "event-types", "has-external-effects",
+            "id-prefixes", "allows-unused-tag",
         ]);
         var usual = new ProjectionOptions();
         return new ProjectionOptions
         {
+            IdPrefixes = [.. section.Texts("id-prefixes")],
             Tag = section.ExactText("tag"),
+            AllowsUnusedTag = section.Boolean("allows-unused-tag", usual.AllowsUnusedTag),
             EventTypes = ReadTypes(section),
             Workers = section.Count("workers", usual.Workers),
             OnFailure = section.OneOf(
@@ -106,8 +144,16 @@ public sealed record ProjectionOptions
         };
     }
 
-    internal DeclaredReader Declare(string name) =>
-        new(EventConsumer.Projection, name, JournalPluginId, EventTypes);
+    internal DeclaredReader Declare(string name, Type? handler) =>
+        new(EventConsumer.Projection, name, JournalPluginId, EventTypes)
+        {
+            Ids = Ids,
+            Handler = handler,
+            RequiredTag = AllowsUnusedTag ? null : Tag,
+        };
+
+    internal EventTypeFilter FilterFor(Payloads payloads, EventAdapters adapters, ILoggingAdapter log) =>
+        new(EventTypes, payloads, adapters, log) { Ids = Ids.Resolve(payloads.System) };
 
     internal IEnumerable<string> Mistakes()
     {
@@ -118,6 +164,7 @@ public sealed record ProjectionOptions
         if (Attempts < 1) yield return $"It has {Attempts} attempts. Expected at least 1.";
         foreach (var mistake in Limits.Mistakes().Concat(EventTypeFilter.Mistakes(EventTypes)))
             yield return mistake;
+        foreach (var mistake in Ids.Mistakes()) yield return mistake;
     }
 
     private static Type[] ReadTypes(SettingReader section)

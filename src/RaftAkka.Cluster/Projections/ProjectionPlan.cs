@@ -20,7 +20,7 @@ namespace RaftAkka.Cluster.Projections;
 internal sealed record ProjectionPlan(
     string Name, ProjectionOptions Options, Func<(IProjectionHandler, IAsyncDisposable?)> NewHandler,
     ProjectionClient Client, Payloads Payloads, EventAdapters Adapters, ILoggingAdapter Log)
-    : HandlerPlan("projection", Name, Options.Limits, new(Options.EventTypes, Payloads, Adapters, Log), Log)
+    : HandlerPlan("projection", Name, Options.Limits, Options.FilterFor(Payloads, Adapters, Log), Log)
 {
     public byte[] Key { get; } = ProjectionClient.KeyOf(Name);
 
@@ -50,8 +50,7 @@ internal sealed record ProjectionPlan(
     /// <summary>Whether the catalog lets it run; null in the simulator.</summary>
     public ReleaseGate? Release { get; set; }
 
-    /// <summary>Null without Akka.Cluster.</summary>
-    public PeerInterests? Peers { get; set; }
+    public ClassWaits Waits => LazyInitializer.EnsureInitialized(ref field, () => new ClassWaits(this));
 
     /// <summary>The simulator replaces it.</summary>
     public Random Random { get; init; } = Random.Shared;

@@ -114,7 +114,7 @@ internal sealed class ProjectionWorker : IWatchedWorker
                 : Outcome.ClaimLost;
 
         var events = page.ReadItems().Select(item => new PendingEvent(item.Position, item.Bytes)).ToArray();
-        if (_plan.Peers is { } peers) await peers.MarkAsync(events, stop).ConfigureAwait(false);
+        await _plan.Waits.MarkAsync(events, stop).ConfigureAwait(false);
 
         ArraySegment<PendingEvent> rest = events;
         while (rest.Count > 0)

@@ -59,7 +59,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     public void Start(string name, IProjectionHandler handler, ProjectionOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Start(name, () => (handler, null), options ?? new());
+        var type = handler is FunctionHandler ? null : handler.GetType();
+        Start(name, type, () => (handler, null), options ?? new());
     }
 
     /// <inheritdoc cref="Start(string, IProjectionHandler, ProjectionOptions?)"/>
@@ -87,7 +88,6 @@ public sealed class RaftProjections : ProjectionClient, IExtension
 
         // The caller may be a step of the host's start, whose end the workers would wait for.
         ApplicationRegions.StopWaiting(_system);
-        OwnInterests.Of(_system).MarkAwaited(name);
         try
         {
             status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
@@ -113,7 +113,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     /// <summary>
     /// Degraded if a projection is paused, is stuck at an event, waits for a rollout, lags more than its <see
     /// cref="ProjectionOptions.MaxLag"/>, or has no answer from the journal within 2 s. Unhealthy only if
-    /// this node has another tag for it, or its embedded server has failed: with a lag, it can still serve.
+    /// this node could never run it, or its embedded server has failed: with a lag, it can still serve.
     /// </summary>
     public async Task<HealthCheckResult> CheckHealthAsync(
         string name, CancellationToken cancellationToken = default)
@@ -139,6 +139,10 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 ? HealthCheckResult.Degraded(Describe(status))
                 : HealthCheckResult.Healthy(Describe(status));
         }
+        catch (TagReplacedException e)
+        {
+            return HealthCheckResult.Degraded(e.Message);
+        }
         catch (InvalidOperationException e)
         {
             return HealthCheckResult.Unhealthy(ProjectionText.MessageOf(e), ProjectionText.ForLog(e));
@@ -155,10 +159,11 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     }
 
     internal void Start(
-        string name, Func<(IProjectionHandler, IAsyncDisposable?)> handler, ProjectionOptions options)
+        string name, Type? type, Func<(IProjectionHandler, IAsyncDisposable?)> handler,
+        ProjectionOptions options)
     {
         var (plugin, config) = (options.JournalPluginId, _system.Settings.Config);
-        List<string> mistakes = [.. options.Mistakes()];
+        List<string> mistakes = [.. options.Mistakes(), .. options.Ids.MissingIn(_system)];
         if (string.IsNullOrEmpty(plugin) || !JournalConnection.Of(_system, plugin).IsConfigured)
             mistakes.Add(
                 $"Its journal '{plugin}' is not configured. Call WithRaftPersistence, or set that section.");
@@ -168,7 +173,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         var reminders =
             new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);
         var plan = new ProjectionPlan(
-            name, options with { EventTypes = [.. options.EventTypes] }, handler, Of(plugin),
+            name, options with { EventTypes = [.. options.EventTypes], IdPrefixes = [.. options.IdPrefixes] },
+            handler, Of(plugin),
             JournalConnection.Of(_system, plugin).NewPayloads(config.GetConfig(plugin)),
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin),
             Logging.GetLogger(_system, typeof(RaftProjections)))
@@ -186,13 +192,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
             throw new ArgumentException($"This actor system has started the projection '{name}' already.");
         if (monitor.Collision is { } collision) plan.Log.Warning(LogId.NamesCollide, "{0}", collision);
 
-        plan.Release = JournalConnection.Of(_system, plugin).Release.GateOf(plan.Options.Declare(name));
-        if (_system.Settings.HasCluster)
-        {
-            OwnInterests.Of(_system).Add(plan);
-            plan.Peers = new PeerInterests(_system, name, plan.Types);
-        }
-
+        plan.Release = JournalConnection.Of(_system, plugin).Release
+            .GateOf(plan.Options.Declare(name, type), holdsCommands: true);
+        OwnInterests.Of(_system).Add(plan);
         NodeRuntime.Of(_system).Health.Consumers.Enqueue(
             new(EventConsumer.Projection, name, token => Of(plugin).CheckHealthAsync(name, token)));
         var stop = new CancellationTokenSource();
@@ -259,9 +261,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         try
         {
             var status = await GetStatusAsync(name, token).ConfigureAwait(false);
-            if ((monitor?.Plan.Release?.Refusal ?? monitor?.Mismatch(status)) is { } mismatch)
-                throw new InvalidOperationException(mismatch);
+            if (monitor?.Plan.Release?.Refusal is { } refusal) throw new InvalidOperationException(refusal);
 
+            monitor?.RequireTag(status);
             return status;
         }
         catch (KeyNotFoundException e) when (monitor?.Failure is { } cause)

@@ -24,8 +24,9 @@ public static class RaftProjectionsHosting
     public static AkkaConfigurationBuilder WithProjection<THandler>(
         this AkkaConfigurationBuilder builder, string name, Action<ProjectionOptions>? configure = null)
         where THandler : class, IProjectionHandler =>
-        Add(builder, name, configure, (system, options) => RaftProjections.Get(system)
-            .Start(name, RaftProjectionsProvider.Factory(system, typeof(THandler)), options));
+        Add(builder, name, typeof(THandler), configure, (system, options) => RaftProjections.Get(system)
+            .Start(name, typeof(THandler), RaftProjectionsProvider.Factory(system, typeof(THandler)),
+                options));
 
     /// <summary>Adds a projection whose handler is a function, which all workers share.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
@@ -36,18 +37,18 @@ public static class RaftProjectionsHosting
     public static AkkaConfigurationBuilder WithProjection(
         this AkkaConfigurationBuilder builder, string name,
         Func<EventEnvelope, ProjectionContext, Task> handler, Action<ProjectionOptions>? configure = null) =>
-        Add(builder, name, configure, (system, options) => RaftProjections.Get(system)
+        Add(builder, name, handler: null, configure, (system, options) => RaftProjections.Get(system)
             .Start(name, handler, options));
 
     private static AkkaConfigurationBuilder Add(
-        AkkaConfigurationBuilder builder, string name, Action<ProjectionOptions>? configure,
+        AkkaConfigurationBuilder builder, string name, Type? handler, Action<ProjectionOptions>? configure,
         Action<ActorSystem, ProjectionOptions> start)
     {
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ProjectionOptions();
         configure?.Invoke(options);
         if (!BuilderSetups.Find<DeclaredParts>(builder).Any()) builder.AddSetup(new DeclaredParts());
-        BuilderSetups.Find<DeclaredParts>(builder).Single().All.Add(options.Declare(name));
+        BuilderSetups.Find<DeclaredParts>(builder).Single().All.Add(options.Declare(name, handler));
         ApplicationRegions.StartFirst(builder);
         builder.WithExtension<OwnInterests.Provider>();   // An earlier step of the start may store events.
         return builder.WithStart((system, _) => start(system, options)).WithHealthCheck(

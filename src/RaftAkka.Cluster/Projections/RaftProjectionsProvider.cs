@@ -39,7 +39,8 @@ public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjection
         var projections = new RaftProjections(
             system, RaftPersistence.JournalPluginId, new(StringComparer.Ordinal));
         NodeRuntime.Of(system).Register<IProjectionWork>(new Work(projections));
-        foreach (var (name, type, options) in all) projections.Start(name, Factory(system, type!), options);
+        foreach (var (name, type, options) in all)
+            projections.Start(name, type, Factory(system, type!), options);
         return projections;
     }
 

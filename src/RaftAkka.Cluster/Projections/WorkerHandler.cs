@@ -1,4 +1,3 @@
-using System.Runtime.Serialization;
 using System.Text;
 using RaftAkka.Persistence.Handling;
 
@@ -23,7 +22,7 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
     {
         if (pending.IsNotice)
         {
-            if (_handler is IErasingProjectionHandler erasing)
+            if (_handler is IErasingProjectionHandler erasing && plan.Types.ReadsIdOf(pending.Record.Span))
                 await erasing.EraseAsync(Encoding.UTF8.GetString(pending.ReadId()), token)
                     .ConfigureAwait(false);
             return new HandledEvent(pending, Effects: [], Bytes: 0, ReminderEdits: 0);
@@ -35,8 +34,9 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
         var isHandled = false;
         try
         {
-            foreach (var envelope in PartsOf(pending))
+            foreach (var envelope in plan.Waits.Check(pending, PartsOf(pending)))
             {
+                token.ThrowIfCancellationRequested();
                 if (plan.Types.Includes(envelope.Event))
                 {
                     isHandled = true;
@@ -46,17 +46,10 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
                 context.EndPart();
             }
         }
-        catch (SerializationException) when (!isHandled && pending.Wait is { } reason)
-        {
-            // As a failed attempt, an unreadable event would be skipped with ProjectionFailure.Skip.
-            throw new EventWaitsException(reason);
-        }
         finally
         {
             context.Close();
         }
-
-        if (!isHandled && pending.Wait is { } wait) throw new EventWaitsException(wait);
 
         return isHandled ? effects.Finish() : null;
     }

@@ -7,25 +7,30 @@ using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
 
+/// <summary>How this node runs the workers of a projection.</summary>
+/// <param name="Start">Starts the worker with a number, unless it runs.</param>
+/// <param name="Region">This node's region of workers; null if it has none.</param>
+internal sealed record Placement(Action<int> Start, IActorRef? Region = null);
+
 /// <summary>Decides where the workers of a projection run.</summary>
 internal static class WorkerPlacement
 {
-    /// <returns>Starts the worker with a number, unless it runs. Null if it is too early.</returns>
-    public static async Task<Action<int>?> StartAsync(
+    /// <returns>Null if it is too early.</returns>
+    public static async Task<Placement?> StartAsync(
         ActorSystem system, ProjectionPlan plan, CancellationToken stop)
     {
-        if (Inspection.IsRunning) return static _ => { };
+        if (Inspection.IsRunning) return new(static _ => { });
 
         if (!system.Settings.HasCluster)
         {
             var running = new Task?[Slices.Count];
-            return worker => running[worker] = running[worker] is { IsCompleted: false } same
+            return new(worker => running[worker] = running[worker] is { IsCompleted: false } same
                 ? same
-                : Task.Run(() => new ProjectionWorker(plan, worker).RunAsync(stop), stop);
+                : Task.Run(() => new ProjectionWorker(plan, worker).RunAsync(stop), stop));
         }
 
         if (ApplicationRegions.AreStarting(system)) return null;
-        if (!HasRole(system, plan)) return static _ => { };
+        if (!HasRole(system, plan)) return new(static _ => { });
 
         var region = await StartRegionAsync(system, plan, id => TaskActor.Of(token =>
             new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)))
@@ -34,12 +39,14 @@ internal static class WorkerPlacement
 
         // If all nodes stop, a message finds no home, and its region waits for it until the phase times out.
         var shutdown = CoordinatedShutdown.Get(system);
-        return worker =>
+        return new(Start, region);
+
+        void Start(int worker)
         {
             if (shutdown.ShutdownReason is not null) return;
 
             region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
-        };
+        }
     }
 
     /// <summary>

@@ -58,6 +58,13 @@ internal sealed class ProjectionCommands(
 
         if (record is null) feed.Begin(register.Name.Span, after: 0);
         record ??= new ProjectionRecord(register.Tag.ToArray(), [], new long[Slices.Count]);
+        if (!register.Tag.Span.SequenceEqual(record.Tag) && counters.HasCatalog)
+        {
+            // That ends the polls of the old tag.
+            table.PutAndWake(register.Name.Span, record.WithoutOwners());
+            record = record with { Tag = register.Tag.ToArray(), Owners = [] };
+        }
+
         if (!register.Tag.Span.SequenceEqual(record.Tag) || record.Owners.Length == register.Workers)
             return Done.Instance;
 

@@ -5,7 +5,9 @@ namespace RaftAkka.Persistence.Projections;
 /// <summary>A command for the projection with a name.</summary>
 internal abstract record ProjectionCommand(ReadOnlyMemory<byte> Name) : JournalCommand;
 
-/// <summary>Adds a projection, or changes the number of its workers if it has that tag.</summary>
+/// <summary>
+/// Adds a projection, or changes its tag and its workers. Below feature level 7, another tag changes nothing.
+/// </summary>
 /// <param name="Name">The projection's name.</param>
 /// <param name="Tag">The tag of its events; empty for all events.</param>
 /// <param name="Workers">The number of its workers.</param>

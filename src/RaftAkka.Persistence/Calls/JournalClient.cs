@@ -186,6 +186,8 @@ internal sealed class JournalClient(
         try
         {
             await PassAsync(Release, token).ConfigureAwait(false);
+            if (Release?.Holding is [_, ..] later)
+                await AwaitVerdictsAsync(later, token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is QueryFailedException or ReleaseRefusedException)
         {
@@ -230,6 +232,21 @@ internal sealed class JournalClient(
         finally
         {
             ReadAhead.Drop(command.Scope.Span);
+        }
+    }
+
+    private async Task AwaitVerdictsAsync(IEnumerable<ReleaseGate> parts, CancellationToken token)
+    {
+        foreach (var gate in parts)
+        {
+            try
+            {
+                await PassAsync(gate, token).ConfigureAwait(false);
+            }
+            catch (ReleaseRefusedException)
+            {
+                // Only that part does not run.
+            }
         }
     }
 

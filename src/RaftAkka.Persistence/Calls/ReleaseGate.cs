@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RaftAkka.Client;
 
 namespace RaftAkka.Persistence.Calls;
@@ -17,6 +18,10 @@ internal sealed class ReleaseGate(ReleaseGate? outer = null)
     private readonly TaskCompletionSource _admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _judged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _refusal;
+    private ImmutableList<ReleaseGate> _holding = [];
+
+    /// <summary>The later parts that have no verdict yet, and for which commands wait.</summary>
+    public ImmutableList<ReleaseGate> Holding => Volatile.Read(ref _holding);
 
     /// <summary>Ends when the release may run. It is never refused after that.</summary>
     public Task Admitted => _admitted.Task;
@@ -38,6 +43,14 @@ internal sealed class ReleaseGate(ReleaseGate? outer = null)
         if (!Admitted.IsCompleted)
             throw new QueryFailedException(
                 "This instance still compares its release with the journal's catalog. Try again later.");
+    }
+
+    /// <summary>The catalog must have a projection's classes before this process stores one.</summary>
+    public void HoldCommandsFor(ReleaseGate later)
+    {
+        ImmutableInterlocked.Update(ref _holding, all => all.Add(later));
+        _ = later._judged.Task.ContinueWith(
+            _ => ImmutableInterlocked.Update(ref _holding, all => all.Remove(later)), TaskScheduler.Default);
     }
 
     public void Admit()

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 
@@ -28,6 +29,21 @@ internal static class CatalogCalls
             entries.AddRange(page.Entries);
             revision = page.Head.Revision;
             if (page.IsLast) return new CatalogContent(page.Head, page.LastOffset, entries);
+        }
+    }
+
+    /// <summary>Reads no entry, because no name in UTF-8 comes after that byte.</summary>
+    /// <returns>Null while the journal has no catalog, or its leader has an earlier release.</returns>
+    public static async Task<long?> ReadRevisionAsync(this JournalClient client, CancellationToken token)
+    {
+        try
+        {
+            var behindAll = new ReadCatalog(new byte[] { 0xFF });
+            return (await client.QueryAsync(behindAll, token).ConfigureAwait(false))?.Head.Revision;
+        }
+        catch (QueryFailedException e) when (e.IsFinal)
+        {
+            return null;
         }
     }
 

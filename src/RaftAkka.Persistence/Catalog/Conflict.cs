@@ -20,7 +20,10 @@ internal sealed record Conflict(string Subject, string Text)
 
     public static CatalogEntry AcceptanceOf(string code) => new($"accepted/{code}", "{}"u8.ToArray());
 
-    public bool IsAcceptedIn(CatalogContent catalog) => catalog.Find(AcceptanceOf(Code).Name) is not null;
+    public bool IsAcceptedIn(CatalogContent catalog) => AcceptedAt(catalog) is not null;
+
+    /// <summary>The revision of its last acceptance.</summary>
+    public long? AcceptedAt(CatalogContent catalog) => catalog.Find(AcceptanceOf(Code).Name)?.Revision;
 
     public override string ToString() =>
         $"{Text} If you mean this change for good, run 'raftakka-journal catalog accept {Code}' with your "

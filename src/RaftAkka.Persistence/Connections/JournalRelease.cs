@@ -44,14 +44,20 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
         _ = CheckAsync(Gate, Subject, own => PartsFor(own, _declared.Value));
     }
 
+    /// <summary>Whether the host declares a part, or the application has started it.</summary>
+    public bool Has(string key) => _later.ContainsKey(key) || _declared.Value.Exists(part => part.Key == key);
+
     /// <summary>Call it when a reader starts. If the host has not declared it, this compares it.</summary>
+    /// <param name="reader">The reader.</param>
+    /// <param name="holdsCommands">Whether the application's commands wait for that verdict, too.</param>
     /// <returns>The gate at which the reader must wait.</returns>
-    public ReleaseGate GateOf(IDeclaredPart reader)
+    public ReleaseGate GateOf(IDeclaredPart reader, bool holdsCommands = false)
     {
         if (Inspection.IsRunning || _declared.Value.Exists(part => part.Key == reader.Key)) return Gate;
 
         var (gate, health) = (new ReleaseGate(Gate), NodeRuntime.Of(application).Health);
         _later[reader.Key] = reader;
+        if (holdsCommands) Gate.HoldCommandsFor(gate);
         health.Add(FindProblems);
         _ = CheckLaterAsync();
         return gate;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
@@ -33,6 +34,10 @@ internal static class UnusedAdapters
                 + $"section, or add them with the option Journal. If actors still use {path}, list it in "
                 + $"{AutoStart}.";
     }
+
+    /// <summary>Whether the journal with that path has any adapter.</summary>
+    public static bool HasBound(ActorSystem system, string plugin) =>
+        BoundIn(system.Settings.Config.GetValue(plugin)).Any();
 
     private static IEnumerable<string> BoundIn(HoconValue? journal) =>
         HoconTree.Leaves(HoconTree.Find(journal, "event-adapter-bindings"), "")

@@ -12,10 +12,26 @@ namespace RaftAkka.Persistence.Handling;
 internal sealed record DeclaredReader(
     string Kind, string Name, string Journal, IReadOnlyList<Type> EventTypes) : IDeclaredPart
 {
-    public string Key => $"{Kind} '{Name}'";
+    public string Key => ReaderEntry.KeyOf(Kind, Name);
+
+    /// <summary>The ids that a projection reads. The servers select those of a view.</summary>
+    public IdChoice? Ids { get; init; }
+
+    /// <summary>The class of a projection's handler; null for a function.</summary>
+    public Type? Handler { get; init; }
+
+    /// <summary>Its tag, unless it has none, or may start before an event has it.</summary>
+    public string? RequiredTag { get; init; }
 
     public string JournalIn(ActorSystem system) => Journal;
 
-    public ICatalogPart CreatePart(JournalClient journal, Payloads payloads) =>
-        new ReaderPart(this, journal, payloads);
+    public ICatalogPart CreatePart(JournalClient journal, Payloads payloads) => new Parts(
+        new ReaderPart(this, journal, payloads), new RenameCheck(this, journal, payloads.System),
+        new TagCheck(this, journal, payloads.System));
+
+    private sealed class Parts(params ICatalogPart[] all) : ICatalogPart
+    {
+        public Task<Comparison> CompareAsync(CatalogContent catalog, CancellationToken token) =>
+            ReleaseComparison.CompareAsync(all, catalog, token);
+    }
 }

@@ -6,6 +6,8 @@ using Akka.Persistence.Journal;
 using Akka.Serialization;
 using Akka.Util;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed;
 using RaftAkka.Typed.Shapes;
@@ -36,6 +38,9 @@ internal sealed class EventTypeFilter(
     /// <summary>The manifests that are read, of those that name no class; none for all.</summary>
     public IReadOnlyList<string> Manifests { get; init; } = [];
 
+    /// <summary>The ids whose events are read; null for all that the servers send.</summary>
+    public IdFilter? Ids { get; init; }
+
     public Payloads Payloads => payloads;
 
     public EventAdapters Adapters => adapters;
@@ -61,6 +66,14 @@ internal sealed class EventTypeFilter(
     /// <param name="stored">What <see cref="ClassOf"/> has returned.</param>
     public bool Lacks(StoredType stored) => stored.Name is not "" && FindClass(stored) is null;
 
+    public bool ReadsIdOf(ReadOnlySpan<byte> record)
+    {
+        if (Ids is null) return true;
+
+        EventFields.OfRecord(record, out var id);
+        return Ids.Reads(id);
+    }
+
     /// <summary>Whether the handler gets an event that has passed the adapters.</summary>
     public bool Includes(object adapted) => named.Count == 0 || IsNamed(adapted.GetType());
 
@@ -84,6 +97,7 @@ internal sealed class EventTypeFilter(
     /// <exception cref="SerializationException">It is unreadable, and may be of a named type.</exception>
     public IPersistentRepresentation? Read(ReadOnlySpan<byte> record, EventDecoder decoder)
     {
+        if (!ReadsIdOf(record)) return null;
         if (named.Count == 0 || StoredType.Of(record) is not { Name.Length: > 0 } stored)
             return decoder.Read(record);
         if (!_isWanted.TryGetValue(stored, out var isWanted))
@@ -112,7 +126,7 @@ internal sealed class EventTypeFilter(
         log.Warning(
             LogId.EventClassMissing,
             "A projection or a view passes over the events of the class {0}, which this process lacks. "
-            + "A projection first waits while another instance lists the class.",
+            + "A projection waits instead if another release has listed the class.",
             ProjectionText.Line(stored.Name, bytesMax: 400));
         Remember(stored, isWanted: false);
         return null;

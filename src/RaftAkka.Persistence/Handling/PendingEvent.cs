@@ -11,8 +11,11 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 {
     private const int ShownIdBytesMax = 400;
 
-    /// <summary>Why the worker may handle the event, but must not pass over it; null if it may.</summary>
-    public string? Wait { get; init; }
+    /// <summary>Whether a projection may pass over it, and so must first look at other releases.</summary>
+    public bool IsDoubtful { get; init; }
+
+    /// <summary>For a doubtful event, what those releases take; null below feature level 7.</summary>
+    public ReaderLists? Lists { get; init; }
 
     public long SequenceNr => EventFields.OfRecord(Record.Span, out _).SequenceNr;
 

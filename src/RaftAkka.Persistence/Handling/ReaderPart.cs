@@ -9,23 +9,22 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// The value of the entry <c>reader/KIND/NAME/HASH</c>, which is a stored format. The hash covers the first
-/// two members.
-/// </summary>
-/// <param name="System">The name of the actor system.</param>
-/// <param name="Listed">The stored names of its event types, and of their subclasses.</param>
-/// <param name="Converted">The other stored classes that it takes, as through the event mender.</param>
-internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredType[] Converted);
-
-/// <summary>
-/// Refuses a view or a projection that would skip stored events which it has taken before, and a projection
-/// that would take the offsets of another actor system's.
+/// Records the classes that a view or a projection takes. It refuses one that would skip stored events which
+/// it has taken before, and a projection that would take the offsets of another actor system's.
 /// </summary>
 internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, Payloads payloads)
     : ICatalogPart
 {
     // A refused instance compares again and again, and a search may read the whole journal.
     private readonly Dictionary<StoredType, StoredValue?> _examples = [];
+    private readonly UpcastSearch _upcasts = new(reader, journal, payloads);
+
+    /// <summary>The name of this release's entry.</summary>
+    public string EntryName => field ??= Prefix + CatalogValues.HashOf(Hashed);
+
+    private string Prefix => ReaderEntry.PrefixOf(reader.Kind, reader.Name);
+
+    private ReaderEntry Hashed => new(System, Listed, []) { Ids = reader.Ids?.Resolve(payloads.System) };
 
     private string System => payloads.System.Name;
 
@@ -40,13 +39,12 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
     public async Task<Comparison> CompareAsync(CatalogContent catalog, CancellationToken token)
     {
         // The reader's own start reports its mistakes.
-        if (EventTypeFilter.Mistakes(reader.EventTypes).Any() || (reader.EventTypes is [] && !IsProjection))
+        if (EventTypeFilter.Mistakes(reader.EventTypes).Concat(reader.Ids?.Mistakes() ?? []).Any()
+            || (reader.EventTypes is [] && !IsProjection))
             return new Comparison([], []);
 
-        var prefix = $"reader/{reader.Kind}/{reader.Name}/";
-        var name = prefix + CatalogValues.HashOf(new ReaderEntry(System, Listed, Converted: []));
-        var ran = catalog.Under(prefix).Select(entry => entry.As<ReaderEntry>()).ToList();
-        var same = catalog.Find(name)?.As<ReaderEntry>();
+        var ran = catalog.Under(Prefix).Select(entry => entry.As<ReaderEntry>()).ToList();
+        var same = catalog.Find(EntryName)?.As<ReaderEntry>();
 
         // With a list that has run, this is a restart or a rollback. It only must not convert less than then.
         var taken = same?.Converted ?? ran.SelectMany(one => one.Listed.Concat(one.Converted));
@@ -62,9 +60,34 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
         }
 
         if (await FindOwnerAsync(ran, token).ConfigureAwait(false) is { } owner) conflicts.Add(Shares(owner));
-        var own = CatalogValues.EntryOf(name, new ReaderEntry(System, Listed, [.. converted]));
-        var isRecorded = same is not null && same.Converted.ToHashSet().SetEquals(converted);
-        return new Comparison(conflicts, isRecorded ? [] : [own]);
+        var own = Hashed with
+        {
+            Converted = [.. converted],
+            Handler = reader.Handler?.ToString(),
+            Upcast = IsProjection ? await _upcasts.FindAsync(catalog, token).ConfigureAwait(false) : null,
+        };
+        return new Comparison(conflicts, ChangeFor(own, catalog));
+    }
+
+    // A release whose class an operator has dropped lists it again.
+    private CatalogEntry[] ChangeFor(ReaderEntry own, CatalogContent catalog)
+    {
+        if (catalog.Find(EntryName) is not { } entry) return [CatalogValues.EntryOf(EntryName, own)];
+
+        var same = entry.As<ReaderEntry>();
+        var taken = own.Listed is []
+            ? catalog.StoredClasses().Where(one => one.FindClass(payloads) is not null)
+                .Select(one => one.Name)
+            : own.Classes;
+        if (same.Converted.ToHashSet().SetEquals(own.Converted) && same.Handler == own.Handler
+            && !own.Classes.Except(same.Classes).Any() && !taken.Any(IsDropped))
+            return [];
+
+        var upcast = (same.Upcast ?? []).Where(one => !IsDropped(one)).Union(own.Upcast ?? []);
+        return [CatalogValues.EntryOf(EntryName, own with { Upcast = [.. upcast] })];
+
+        bool IsDropped(string stored) =>
+            ReaderEntry.Skipping(reader.Key, stored).AcceptedAt(catalog) > entry.Revision;
     }
 
     private IEnumerable<Type> ClassesOf(Type named) => named.IsSealed
@@ -111,7 +134,7 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
     }
 
     private Conflict Skips(StoredValue example) => new(
-        $"{reader.Key} skips {example.Type.Serializer}/{example.Type.Name}",
+        ReaderEntry.Skipping(reader.Key, example.Type.Name).Subject,
         $"The {reader.Key} has taken events of the class {example.Type.Name}, but this release lacks that "
         + $"class, so it would skip them. The first one has the offset {example.Offset}. "
         + (example.Type.Serializer == TypedValueSerializer.Id

@@ -207,10 +207,35 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// Removes all of a projection but its emitted events. A node that still runs it begins it anew.
+    /// Removes all of a projection but its emitted events. It first waits up to 5 s for a sign of a worker.
     /// </summary>
-    public Task RemoveAsync(string name, CancellationToken cancellationToken = default) =>
-        ChangeAsync(name, own => new RemoveProjection(own), cancellationToken);
+    /// <exception cref="InvalidOperationException">An instance still runs it.</exception>
+    public async Task RemoveAsync(string name, CancellationToken cancellationToken = default)
+    {
+        var key = await KeyAsync(name, cancellationToken).ConfigureAwait(false);
+        if (await Journal.HasLiveWorkerAsync(key, cancellationToken).ConfigureAwait(false))
+            throw new ProjectionRunsException(
+                $"An instance still runs the projection '{name}', and would begin it anew and repeat its "
+                + "effects. Nothing was removed. First deploy a release without it, or reset it instead.");
+
+        await ChangeAsync(name, own => new RemoveProjection(own), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Drops a class from those that releases have listed for a projection. A worker that lacks the class
+    /// then passes over its events. A release that has the class lists it again when it starts.
+    /// </summary>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="eventClass">The stored name, as the status and the health check give it.</param>
+    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <exception cref="ArgumentException">No release has listed the class.</exception>
+    public async Task DropClassAsync(
+        string name, string eventClass, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(eventClass);
+        var status = await GetStatusAsync(name, cancellationToken).ConfigureAwait(false);
+        await Journal.DropClassAsync(status, eventClass, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Passes over one event, and records it as skipped. If a handler runs for it, its token is canceled.

@@ -25,7 +25,7 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
     /// <summary>Whether an item is the notice of an erase that may concern a file's rows.</summary>
     public static bool MustErase(ViewPlan plan, ViewFile file, PendingEvent item) =>
         EraseNotices.IsNotice(item.Record.Span) && item.Offset > file.Position.BegunAt
-        && plan.Selection.ReadsId(item.ReadId());
+        && plan.Selection.ReadsId(item.ReadId()) && plan.Types.ReadsIdOf(item.Record.Span);
 
     /// <summary>Gives some events to the handler in one call. <see cref="Commit"/> ends that.</summary>
     /// <param name="first">Has only the first event, which stands for the call.</param>

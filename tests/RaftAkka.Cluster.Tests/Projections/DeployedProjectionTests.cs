@@ -70,12 +70,12 @@ public sealed class DeployedProjectionTests : IDisposable
             {
                 nodes[$"{cluster.SelfAddress}"] = true;
                 return Copy(envelope, context);
-            }, new() { Tag = "s", Workers = workers });
+            }, new() { Tag = "s", AllowsUnusedTag = true, Workers = workers });
         }
     }
 
     [Fact]
-    public async Task A_replaced_worker_stores_nothing_and_a_changed_tag_is_refused()
+    public async Task A_replaced_worker_stores_nothing_and_a_changed_tag_continues_from_the_offset()
     {
         TaskCompletionSource entered = new(), released = new();
         await using var first = new ProjectingApplication(Server);
@@ -86,23 +86,47 @@ public sealed class DeployedProjectionTests : IDisposable
             entered.TrySetResult();
             await released.Task;
             context.Add("count", 100);
-        }, new() { Tag = "r", Workers = 1 });
+        }, new() { Tag = "r", AllowsUnusedTag = true, Workers = 1 });
         await first.WriteNumbersAsync("r", ids: 1, first: 1, count: 1);
         await entered.Task.WaitAsync(Patience.Limit);
 
         second.Projections.Start("r", Copy, new() { Tag = "r", Workers = 1 });
         await second.Projections.WaitForEndAsync("r", Patience.Limit);
         released.SetResult();
-        changed.Projections.Start("r", Copy, new() { Workers = 3 });
-        var health = await Within.Eventually(
-            "the node has its answer", () => changed.Projections.CheckHealthAsync("r"),
-            seen => seen.Status != HealthStatus.Degraded);
         await first.WriteNumbersAsync("r", ids: 1, first: 2, count: 2);
-
         await second.AssertCopiedAsync("r", ids: 1, count: 3);
-        Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.Contains("offsets for the tag 'r', and this node wants all events", health.Description);
-        Assert.Equal(1, (await first.Projections.GetStatusAsync("r")).Workers);
+
+        changed.Projections.Start("r", Copy, new() { Workers = 3 });
+        await changed.Projections.WaitForEndAsync("r", Patience.Limit);
+        await first.WriteAsync("r0", "untagged", 4);
+
+        await changed.AssertCopiedAsync("r", ids: 1, count: 4);
+        var health = await second.Projections.CheckHealthAsync("r");
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains("offsets for all events, and this node wants the tag 'r'", health.Description);
+    }
+
+    [Fact]
+    public async Task A_projection_is_only_removed_once_no_instance_runs_it()
+    {
+        await using var tool = new ProjectingApplication(Server);
+        await using (var running = new ProjectingApplication(_members))
+        {
+            running.Projections.Start("r", Copy);
+            await running.WriteNumbersAsync("r", ids: 1, first: 1, count: 1);
+            await running.Projections.WaitForEndAsync("r", Patience.Limit);
+
+            await Assert.ThrowsAnyAsync<InvalidOperationException>(() => tool.Projections.RemoveAsync("r"));
+            await tool.Projections.PauseAsync("r", Patience.Limit);
+            await Assert.ThrowsAnyAsync<InvalidOperationException>(() => tool.Projections.RemoveAsync("r"));
+
+            await tool.Projections.ResumeAsync("r");
+            await running.WriteNumbersAsync("r", ids: 1, first: 2, count: 1);
+            await running.AssertCopiedAsync("r", ids: 1, count: 2);
+        }
+
+        await tool.Projections.RemoveAsync("r");
+        Assert.Empty(await tool.Projections.ListAsync());
     }
 
     [Fact]

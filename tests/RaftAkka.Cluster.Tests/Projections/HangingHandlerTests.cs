@@ -63,7 +63,7 @@ public sealed class HangingHandlerTests(SerializingSystem system) : IClassFixtur
         {
             "pause" => story.ExecuteAsync(new PauseProjection(ProjectionStory.Name)),
             "reset" => story.Client.ResetAsync("p"),
-            "remove" => story.Client.RemoveAsync("p"),
+            "remove" => story.ExecuteAsync(new RemoveProjection(ProjectionStory.Name)),
             "skip" => story.Client.SkipAsync("p", 1),
             "erase" => story.Client.Journal.EraseAsync("a"u8.ToArray(), default),
             _ => story.ExecuteAsync(new ClaimSlices(ProjectionStory.Name, 0, Token: 7, default)),

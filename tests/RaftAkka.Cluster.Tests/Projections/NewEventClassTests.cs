@@ -1,12 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.DependencyInjection;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Projections;
-using RaftAkka.Persistence;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -20,6 +17,7 @@ namespace RaftAkka.Cluster.Tests.Projections;
 public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
 {
     private const string Name = "fees";
+    private const string StoredFee = "NewEventClassTests.Fee";
 
     private const string InCluster = """
         akka.actor.provider = cluster
@@ -31,11 +29,6 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
 
         """;
 
-    private const string NoLeavingOrDowning = """
-        akka.coordinated-shutdown.run-by-actor-system-terminate = off
-        akka.cluster.downing-provider-class = ""
-        """;
-
     private static readonly string WithAdapter = $$"""
         akka.persistence.journal.raft {
           event-adapters.same = "{{typeof(SameEvent).AssemblyQualifiedName}}"
@@ -44,217 +37,146 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         """;
 
     private readonly TempFolder _folder = new();
-    private readonly IHost _host = Host.CreateEmptyApplicationBuilder(settings: null).Build();
     private readonly List<ProjectingApplication> _running = [];
     private readonly string _members =
         $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
 
-    public enum OldRelease { LacksClass, HasClass, AdaptsClass, SkipsUnreadable }
+    public enum OldRelease { LacksClass, HasClass, AdaptsClass, SkipsUnreadable, ReadsOtherIds }
 
     [Theory]
-    [InlineData(OldRelease.LacksClass), InlineData(OldRelease.HasClass)]
-    [InlineData(OldRelease.AdaptsClass), InlineData(OldRelease.SkipsUnreadable)]
-    public async Task The_old_worker_waits_and_the_new_release_handles_the_events(OldRelease release)
+    [InlineData(OldRelease.LacksClass), InlineData(OldRelease.HasClass), InlineData(OldRelease.AdaptsClass)]
+    [InlineData(OldRelease.SkipsUnreadable), InlineData(OldRelease.ReadsOtherIds)]
+    public async Task A_worker_that_is_older_than_the_list_waits_for_the_next_deploy(OldRelease release)
     {
         var adapter = release == OldRelease.AdaptsClass ? WithAdapter : "";
-        var old = await JoinAsync(hasFees: release is OldRelease.HasClass or OldRelease.AdaptsClass, adapter);
-        await StartFirstAsync(old, release == OldRelease.SkipsUnreadable ? [] : [typeof(Deposit)]);
-        var next = await JoinAsync(hasFees: true, adapter);
-        Start(next, typeof(Deposit), typeof(Fee));
+        var old = Run(hasFees: release is not (OldRelease.LacksClass or OldRelease.SkipsUnreadable), adapter);
+        Type[] both = [typeof(Deposit), typeof(Fee)];
+        await StartFirstAsync(old, release switch
+        {
+            OldRelease.SkipsUnreadable => Options(),
+            OldRelease.ReadsOtherIds => Options(both) with { IdPrefixes = ["first"] },
+            _ => Options(typeof(Deposit)),
+        });
 
-        await next.WriteAsync("ann", Name, new Deposit(), new Fee(), new Deposit(), new Fee());
+        await RollBackAsync(old, Run(hasFees: true, adapter), new Fee(), new Deposit(), new Fee());
 
-        Assert.Contains($"the instance at {AddressOf(next)} may handle", await AwaitWaitAsync(next));
-        Assert.Equal(HealthStatus.Degraded, (await next.Projections.CheckHealthAsync(Name)).Status);
+        Assert.EndsWith($"projections drop-class {Name} \"{StoredFee}\"'.", await AwaitWaitAsync(old));
+        var health = await old.Projections.CheckHealthAsync(Name);
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains("drop-class", health.Description);
 
-        await LeaveAsync(old);
-
+        var next = Run(hasFees: true, adapter);
+        next.Projections.Start(Name, Count, Options(both));
         var status = await next.Projections.WaitForEndAsync(Name, Patience.Limit);
         Assert.Equal((0, 0), (status.Skipped, status.Failures.Count));
-        Assert.Equal(2, await next.Projections.GetTotalAsync(Name, nameof(Fee)));
-        Assert.Equal(3, await next.Projections.GetTotalAsync(Name, nameof(Deposit)));
+        Assert.Equal([new("Deposit", 2), new("Fee", 2)], await next.Projections.GetTotalsAsync(Name));
     }
 
-    [Fact]
-    public async Task A_rollback_ends_the_wait()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_dropped_class_is_passed_over_until_a_release_lists_it_again(bool listsTypes)
     {
-        var old = await JoinAsync(hasFees: false);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true);
-        Start(next, typeof(Deposit), typeof(Fee));
-        await next.WriteAsync("ann", Name, new Fee(), new Deposit());
+        var old = Run(hasFees: false);
+        await StartFirstAsync(old, listsTypes ? Options(typeof(Deposit)) : Options());
+        await RollBackAsync(old, Run(hasFees: true), new Fee(), new Deposit());
         await AwaitWaitAsync(old);
 
-        await LeaveAsync(next);
+        await Assert.ThrowsAsync<ArgumentException>(() => old.Projections.DropClassAsync(Name, "Fees"));
+        await old.Projections.DropClassAsync(Name, StoredFee);
 
-        Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
-        Assert.Equal(2, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
+        Assert.Equal(0, (await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Skipped);
+        Assert.Equal([new("Deposit", 2)], await old.Projections.GetTotalsAsync(Name));
+
+        await RollBackAsync(old, Run(hasFees: true), new Fee());
+        Assert.Contains(StoredFee, await AwaitWaitAsync(old));
     }
 
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public async Task Nobody_waits_for_a_class_that_no_instance_lists(bool isSameReleaseWithAdapter)
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Nobody_waits_for_a_class_that_no_release_lists(bool hasAdapter)
     {
-        var adapter = isSameReleaseWithAdapter ? WithAdapter : "";
-        var old = await JoinAsync(hasFees: isSameReleaseWithAdapter, adapter);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true, adapter);
-        Start(next, isSameReleaseWithAdapter ? [typeof(Deposit)] : [typeof(Deposit), typeof(Refund)]);
+        var adapter = hasAdapter ? WithAdapter : "";
+        var old = Run(hasFees: hasAdapter, adapter);
+        await StartFirstAsync(old, Options(typeof(Deposit)));
 
+        await RollBackAsync(old, Run(hasFees: true, adapter), new Refund(), new Deposit());
+
+        await old.Projections.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal(2, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
+        var typo = await Assert.ThrowsAsync<ArgumentException>(
+            () => old.Projections.DropClassAsync(Name, "Fees"));
+        Assert.Contains(StoredFee, typo.Message);
+    }
+
+    [Fact]
+    public async Task A_first_list_does_not_wait_for_the_release_that_took_all_events()
+    {
+        var old = Run(hasFees: true);
+        await StartFirstAsync(old, Options());
+        await old.DisposeAsync();
+        var next = Run(hasFees: true);
+
+        next.Projections.Start(Name, Count, Options(typeof(Deposit)));
         await next.WriteAsync("ann", Name, new Fee(), new Deposit());
 
-        await old.Projections.WaitForEndAsync(Name, Patience.Limit);
-        Assert.Equal(2, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
+        await next.Projections.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal([new("Deposit", 2)], await next.Projections.GetTotalsAsync(Name));
     }
 
-    // Without a host, nothing tells whether an instance is still starting.
     [Fact]
-    public async Task An_instance_without_a_host_counts_from_its_start_of_the_projection()
+    public async Task A_waiting_worker_moves_to_the_new_release_and_returns_after_a_rollback()
     {
         var old = await JoinAsync(hasFees: false);
-        await StartFirstAsync(old, typeof(Deposit));
+        await StartFirstAsync(old, Options(typeof(Deposit)) with { Absence = TimeSpan.FromSeconds(3) });
         var next = await JoinAsync(hasFees: true);
-        await next.WriteAsync("ann", Name, new Fee());
-        await old.Projections.WaitForEndAsync(Name, Patience.Limit);
 
-        Start(next, typeof(Deposit), typeof(Fee));
-        await next.WriteAsync("bob", Name, new Fee());
-
-        Assert.StartsWith("It waits at event 1 of \"bob\"", await AwaitWaitAsync(old));
-    }
-
-    [Fact]
-    public async Task An_event_that_a_host_stores_before_it_starts_the_projection_is_handled()
-    {
-        var old = await JoinAsync(hasFees: false);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true, host: _host);
-
-        await next.WriteAsync("ann", Name, new Fee());
-        Assert.Contains($"the instance at {AddressOf(next)} is still starting", await AwaitWaitAsync(old));
-
-        Start(next, typeof(Deposit), typeof(Fee));
-        await _host.StartAsync();
-        await LeaveAsync(old);
+        next.Projections.Start(Name, Count, Options(typeof(Deposit), typeof(Fee)));
+        await next.WriteAsync("ann", Name, new Fee(), new Deposit());
 
         await next.Projections.WaitForEndAsync(Name, Patience.Limit);
         Assert.Equal(1, await next.Projections.GetTotalAsync(Name, nameof(Fee)));
-    }
 
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public async Task A_host_without_the_projection_ends_the_wait_when_it_has_started_or_waits_too(bool waits)
-    {
-        var old = await JoinAsync(hasFees: false);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true, host: _host);
-        await next.WriteAsync("ann", Name, new Fee(), new Deposit());
-        await AwaitWaitAsync(old);
-
-        await (waits ? next.Projections.WaitForEndAsync(Name, Patience.Limit) : _host.StartAsync());
-
+        await CoordinatedShutdown.Get(next.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await old.WriteAsync("bob", Name, new Deposit());
         await old.Projections.WaitForEndAsync(Name, Patience.Limit);
-        Assert.Equal(2, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
-    }
-
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public async Task Nobody_waits_for_a_starting_host_of_the_same_release(bool hasFees)
-    {
-        var first = await JoinAsync(hasFees);
-        await StartFirstAsync(first, typeof(Deposit));
-        await JoinAsync(hasFees, host: _host);
-        var writer = await JoinAsync(hasFees: true);
-
-        await writer.WriteAsync("ann", Name, new Fee(), new Deposit());
-
-        await first.Projections.WaitForEndAsync(Name, Patience.Limit);
-        Assert.Equal(2, await first.Projections.GetTotalAsync(Name, nameof(Deposit)));
-    }
-
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public async Task Nobody_waits_for_a_crashed_instance_that_has_not_listed_the_class(bool hasFees)
-    {
-        var first = await JoinAsync(hasFees, NoLeavingOrDowning);
-        await StartFirstAsync(first, typeof(Deposit));
-        var writer = await JoinAsync(hasFees: true, NoLeavingOrDowning);
-        var crashed = await JoinAsync(hasFees, NoLeavingOrDowning);
-        await CrashAsync(crashed, first);
-
-        await writer.WriteAsync("ann", Name, new Fee(), new Deposit());
-
-        await first.Projections.WaitForEndAsync(Name, Patience.Limit);
-        Assert.Equal(2, await first.Projections.GetTotalAsync(Name, nameof(Deposit)));
+        Assert.Equal(3, await old.Projections.GetTotalAsync(Name, nameof(Deposit)));
     }
 
     [Fact]
-    public async Task The_worker_waits_for_a_crashed_instance_that_has_listed_the_class()
+    public async Task Below_level_7_a_worker_waits_at_each_class_that_it_lacks_and_a_tag_stays()
     {
-        var old = await JoinAsync(hasFees: false, NoLeavingOrDowning);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true, NoLeavingOrDowning);
-        Start(next, typeof(Deposit), typeof(Fee));
-        await next.WriteAsync("ann", Name, new Fee());
-        await AwaitWaitAsync(old);
+        await _running[0].DisposeAsync();
+        _running.Add(new($"{At(_folder["held"])}id = n1, hold-feature-level = on, {_members}"));
+        var old = Run(hasFees: false);
+        await StartFirstAsync(old, Options(typeof(Deposit)));
 
-        await CrashAsync(next, old);
+        await RollBackAsync(old, Run(hasFees: true), new Refund(), new Fee());
 
-        await Assert.ThrowsAsync<TimeoutException>(
-            () => old.Projections.WaitForEndAsync(Name, TimeSpan.FromSeconds(1)));
-        Assert.Contains("may handle", await AwaitWaitAsync(old));
+        Assert.Contains($"lacks the class {StoredFee}. Below feature level 7", await AwaitWaitAsync(old));
+        await Assert.ThrowsAsync<ArgumentException>(() => old.Projections.DropClassAsync(Name, StoredFee));
+        var tagged = Run(hasFees: true).Projections;
+        tagged.Start(Name, Count, new() { Tag = Name });
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => tagged.WaitForEndAsync(Name));
+        Assert.Contains("A tag can only change once", refusal.Message);
+
+        var next = Run(hasFees: true).Projections;
+        next.Start(Name, Count, Options(typeof(Deposit), typeof(Fee)));
+        await next.WaitForEndAsync(Name, Patience.Limit);
+        Assert.Equal(1, await next.GetTotalAsync(Name, nameof(Fee)));
     }
 
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public async Task A_silent_instance_holds_up_only_a_class_that_the_worker_lacks(bool hasFees)
-    {
-        var old = await JoinAsync(hasFees);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true, "akka.extensions = []");
-        RaftPersistence.Get(next.System);
-        ((ExtendedActorSystem)next.System).SystemActorOf(Props.Empty, InterestActor.Name);
-
-        await next.WriteAsync("ann", Name, new Fee());
-
-        if (hasFees) Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
-        else Assert.Contains($"the instance at {AddressOf(next)} has not said", await AwaitWaitAsync(old));
-    }
-
-    // While a link is down, the sender's dead letters say that no actor of the other instance exists.
     [Fact]
-    public async Task An_instance_behind_a_broken_link_counts_as_silent_until_it_is_unreachable()
+    public async Task An_instance_answers_the_questions_of_release_080()
     {
-        const string patient = NoLeavingOrDowning
-            + "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 1h";
-        var old = await JoinAsync(hasFees: false, patient);
-        await StartFirstAsync(old, typeof(Deposit));
-        var writer = await JoinAsync(hasFees: true, patient);
-        var cut = await JoinAsync(hasFees: true, patient);
-        var address = AddressOf(cut);
-        var cluster = Akka.Cluster.Cluster.Get(old.System);
-        await Within.Eventually("all are members", () => cluster.State.Members.Count == 3);
-        await cut.System.Terminate();
+        var instance = await JoinAsync(hasFees: true);
+        await StartFirstAsync(instance, Options(typeof(Deposit)));
+        var actor = instance.System.ActorSelection("/system/raft-event-types");
 
-        await writer.WriteAsync("ann", Name, new Fee());
+        Assert.Equal($"Listed\n{typeof(Deposit)}", await AskAsync(Name, "Deposit"));
+        Assert.Equal($"None\n{typeof(Deposit)}", await AskAsync(Name, "Fee"));
+        Assert.Equal("NotRunning", await AskAsync("other", "Fee"));
 
-        Assert.Contains($"the instance at {address} has not said", await AwaitWaitAsync(old));
-        cluster.Down(address);
-        Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
-    }
-
-    // An instance of 0.7.0 has no actor that answers.
-    [Fact]
-    public async Task Nobody_waits_for_an_instance_that_cannot_be_asked()
-    {
-        var old = await JoinAsync(hasFees: false);
-        await StartFirstAsync(old, typeof(Deposit));
-        var next = await JoinAsync(hasFees: true, "akka.extensions = []");
-        RaftPersistence.Get(next.System);
-
-        await next.WriteAsync("ann", Name, new Fee());
-
-        Assert.Empty((await old.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
+        Task<string> AskAsync(string projection, string stored) =>
+            actor.Ask<string>($"{projection} {TypedValueSerializer.Id} NewEventClassTests.{stored}",
+                Patience.Limit);
     }
 
     public Task InitializeAsync()
@@ -268,24 +190,16 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         foreach (var application in Enumerable.Reverse(_running)) await application.DisposeAsync();
     }
 
-    public void Dispose()
+    public void Dispose() => _folder.Dispose();
+
+    private static ProjectionOptions Options(params Type[] types) => new()
     {
-        _host.Dispose();
-        _folder.Dispose();
-    }
-
-    private static Address AddressOf(ProjectingApplication instance) =>
-        Akka.Cluster.Cluster.Get(instance.System).SelfAddress;
-
-    private static void Start(ProjectingApplication instance, params Type[] types) =>
-        instance.Projections.Start(Name, Count, new()
-        {
-            EventTypes = types,
-            Workers = 1,
-            OnFailure = ProjectionFailure.Skip,
-            Attempts = 1,
-            MaxBackoff = TimeSpan.FromMilliseconds(100),
-        });
+        EventTypes = types,
+        Workers = 1,
+        OnFailure = ProjectionFailure.Skip,
+        Attempts = 1,
+        MaxBackoff = TimeSpan.FromMilliseconds(100),
+    };
 
     private static Task Count(EventEnvelope envelope, ProjectionContext context)
     {
@@ -293,9 +207,9 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         return Task.CompletedTask;
     }
 
-    private static async Task StartFirstAsync(ProjectingApplication instance, params Type[] types)
+    private static async Task StartFirstAsync(ProjectingApplication instance, ProjectionOptions options)
     {
-        Start(instance, types);
+        instance.Projections.Start(Name, Count, options);
         await instance.WriteAsync("first", Name, new Deposit());
         await instance.Projections.WaitForEndAsync(Name, Patience.Limit);
     }
@@ -305,30 +219,34 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
             "the worker waits or ends", () => instance.Projections.GetStatusAsync(Name),
             status => status.Failures.Count > 0 || status.Offset == status.LastOffset)).Failures.Single();
 
-    private static Task<Akka.Done> LeaveAsync(ProjectingApplication instance) =>
-        CoordinatedShutdown.Get(instance.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
-
-    private static async Task CrashAsync(ProjectingApplication instance, ProjectingApplication observer)
+    // The new release stores events right after its start, and ends before its worker gets them.
+    private static async Task RollBackAsync(
+        ProjectingApplication old, ProjectingApplication next, params object[] events)
     {
-        await instance.System.Terminate();
-        var cluster = Akka.Cluster.Cluster.Get(observer.System);
-        await Within.Eventually("it is unreachable", () => cluster.State.Unreachable.Count == 1);
+        await old.Projections.PauseAsync(Name, Patience.Limit);
+        next.Projections.Start(Name, Count, Options(typeof(Deposit), typeof(Fee)));
+        await next.WriteAsync("ann", Name, events);
+        await next.DisposeAsync();
+        await old.Projections.ResumeAsync(Name);
     }
 
-    private async Task<ProjectingApplication> JoinAsync(bool hasFees, string more = "", IHost? host = null)
+    private ProjectingApplication Run(bool hasFees, string more = "")
     {
         var typed = new TypedValueOptions(typeof(Fee).Assembly)
         {
             Includes = type => type == typeof(Deposit) || type == typeof(Refund)
                 || (hasFees && type == typeof(Fee)),
         };
-        var config = BootstrapSetup.Create().WithConfig(ConfigOf(_members, InCluster + more));
-        var setup = typed.ToSetup().And(config);
-        if (host is not null) setup = setup.And(DependencyResolverSetup.Create(host.Services));
-        var instance = new ProjectingApplication(ActorSystem.Create("shop", setup));
-        _running.Add(instance);
+        var config = BootstrapSetup.Create().WithConfig(ConfigOf(_members, more));
+        _running.Add(new ProjectingApplication(ActorSystem.Create("shop", typed.ToSetup().And(config))));
+        return _running[^1];
+    }
+
+    private async Task<ProjectingApplication> JoinAsync(bool hasFees)
+    {
+        var instance = Run(hasFees, InCluster);
         var cluster = Akka.Cluster.Cluster.Get(instance.System);
-        cluster.Join(AddressOf(_running[1]));
+        cluster.Join(Akka.Cluster.Cluster.Get(_running[1].System).SelfAddress);
         await Within.Eventually("it is up", () => cluster.SelfMember.Status == MemberStatus.Up);
         return instance;
     }

@@ -182,7 +182,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             seen.Enqueue(envelope.Event);
             context.Add("sum", (int)envelope.Event * 0.1m);
             return Task.CompletedTask;
-        }, new() { Tag = "pause" });
+        }, new() { Tag = "pause", AllowsUnusedTag = true });
         await _app.WriteAsync("pause", "pause", 1);
         var first = (await Projections.WaitForEndAsync("pause", Patience.Limit)).Offset;
 
@@ -213,7 +213,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
             entered.TrySetResult();
             await released.Task;
             await Copy(envelope, context);
-        }, new() { Tag = "busy" });
+        }, new() { Tag = "busy", AllowsUnusedTag = true });
         await _app.WriteNumbersAsync("busy", ids: 1, first: 1, count: 1);
         await entered.Task.WaitAsync(Patience.Limit);
 
@@ -306,7 +306,7 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
     [Fact]
     public async Task Bad_input_gets_an_error_that_names_it()
     {
-        Projections.Start("twice", Copy, new() { Tag = "twice" });
+        Projections.Start("twice", Copy, new() { Tag = "twice", AllowsUnusedTag = true });
 
         Assert.Contains(
             "already", Assert.Throws<ArgumentException>(() => Projections.Start("twice", Copy)).Message);

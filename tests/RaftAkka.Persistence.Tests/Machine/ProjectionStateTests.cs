@@ -189,7 +189,7 @@ public sealed class ProjectionStateTests : IDisposable
         Assert.Equal(3, _journal.KindsOfKeys().Count(kind => kind == 'P'));
         Assert.Matches("^# 23 . 02", _journal.Dump()[0]);
 
-        await Client.RemoveAsync("p");
+        await _journal.Client.ExecuteAsync(new RemoveProjection(P), default);
 
         Assert.DoesNotContain('P', _journal.KindsOfKeys());
         Assert.Empty(await Client.ListAsync());

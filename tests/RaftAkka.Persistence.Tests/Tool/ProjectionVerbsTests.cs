@@ -1,5 +1,6 @@
 using Akka.Persistence.Journal;
 using RaftAkka.JournalTesting;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing.Disks;
@@ -46,6 +47,11 @@ public sealed class ProjectionVerbsTests
         await tool.FailsAsync(1, "beyond the journal's end", "projections", "reset", "sales", "--after", "3");
         Assert.EndsWith("is reset.", await LineAsync("reset", "sales", "--repeat-effects"));
         await tool.FailsAsync(2, "invalid --after", "projections", "reset", "sales", "--after", "soon");
+        await tool.FailsAsync(1, "No release has listed", "projections", "drop-class", "sales", "Fee");
+        var entry = new ReaderEntry("shop", Listed: [new(1, "Fee")], Converted: []);
+        CatalogEntry[] list = [CatalogValues.EntryOf("reader/projection/sales/0", entry)];
+        await application.Client.ExecuteAsync(new ChangeCatalog(CatalogEntry.Encode(list)).Encode());
+        Assert.EndsWith("no longer waits for the class Fee.", await LineAsync("drop-class", "sales", "Fee"));
         await LineAsync("remove", "sales");
         await tool.FailsAsync(1, "has no projection 'sales'", "projections", "pause", "sales");
 

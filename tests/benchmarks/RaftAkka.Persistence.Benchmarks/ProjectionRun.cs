@@ -56,7 +56,7 @@ internal static class ProjectionRun
         {
             context.Add("events", 1);
             return Task.CompletedTask;
-        }, new() { Tag = tag, Workers = workers });
+        }, new() { Tag = tag, AllowsUnusedTag = true, Workers = workers });
         await using var writers = await application.StartAsync(tag, Actors);
         using var end = new CancellationTokenSource(duration);
         var (clock, lags) = (Stopwatch.StartNew(), new List<double>());

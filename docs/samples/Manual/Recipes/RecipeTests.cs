@@ -132,7 +132,7 @@ public sealed class RecipeTests : IDisposable
     {
         await using var host = await StartAsync(services => services.AddAggregate<Wallet>("wallet")
             .AddView<WalletList, WalletRows>(
-                "wallets", Path.Combine(_folder, "views"), view => view.IdPrefixes = ["wallet-"]));
+                "wallets", Path.Combine(_folder, "views"), view => view.From<Wallet>()));
         var (wallets, list) = (host.Get<IAggregateClient<Wallet>>(), host.Get<WalletList>());
         var (first, second) = (Guid.NewGuid(), Guid.NewGuid());
 

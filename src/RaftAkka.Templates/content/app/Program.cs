@@ -43,8 +43,7 @@ builder.Services.AddAggregate<Order>(Order.Name, options => options.Region = "or
 builder.Services.AddAggregate<Customer>(Customer.Name, options => options.Region = "customers");
 builder.Services.AddSingleton<IMailer, Mailer>();
 
-builder.Services.AddView<OrderList, OrderListHandler>(
-    "orders", viewDirectory, view => view.IdPrefixes = [Order.IdPrefix]);
+builder.Services.AddView<OrderList, OrderListHandler>("orders", viewDirectory, view => view.From<Order>());
 builder.Services.AddHealthChecks();
 builder.WebHost.ConfigureKestrel(server => server.Limits.MaxRequestBodySize = 64 * 1024);
 

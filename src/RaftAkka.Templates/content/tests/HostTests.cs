@@ -29,7 +29,7 @@ public sealed class HostTests : IAsyncLifetime
         .AddAggregate<Customer>(Customer.Name)
         .AddSingleton<IMailer, Mailer>()
         .AddView<OrderList, OrderListHandler>(
-            "orders", Path.Combine(_folder, "views"), view => view.IdPrefixes = [Order.IdPrefix])).Build();
+            "orders", Path.Combine(_folder, "views"), view => view.From<Order>())).Build();
 
     [Fact]
     public async Task Orders_reach_their_customer_and_the_list_until_they_are_erased()

@@ -1,0 +1,46 @@
+using System.Text.Json.Serialization;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Persistence.Catalog;
+
+/// <summary>
+/// The value of the entry <c>reader/KIND/NAME/HASH</c>, which is a stored format. The hash covers the first
+/// two members, and <see cref="Ids"/>.
+/// </summary>
+/// <param name="System">The name of the actor system.</param>
+/// <param name="Listed">The stored names of its event types, and of their subclasses; none for all.</param>
+/// <param name="Converted">The other stored classes that it takes, as through the event mender.</param>
+internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredType[] Converted)
+{
+    /// <summary>The ids that a projection reads; null for all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IdFilter? Ids { get; init; }
+
+    /// <summary>The class of a projection's handler.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Handler { get; init; }
+
+    /// <summary>
+    /// The unlisted classes that an upcaster or an adapter of a release with this list turns into listed
+    /// ones. Unlike <see cref="Converted"/>, they refuse no release, because a rollback may lack that code.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Upcast { get; init; }
+
+    /// <summary>The stored names of all classes that it takes.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Classes =>
+        Listed.Concat(Converted).Select(one => one.Name).Concat(Upcast ?? []);
+
+    public static string KeyOf(string kind, string name) => $"{kind} '{name}'";
+
+    public static string PrefixOf(string kind, string name) => $"reader/{kind}/{name}/";
+
+    /// <summary>
+    /// The change by which a reader passes over a class. Its acceptance drops the class from all lists that
+    /// the catalog has at that moment.
+    /// </summary>
+    /// <param name="reader">What <see cref="KeyOf"/> returns.</param>
+    /// <param name="stored">The stored name of the class.</param>
+    public static Conflict Skipping(string reader, string stored) => new($"{reader} skips {stored}", "");
+}
