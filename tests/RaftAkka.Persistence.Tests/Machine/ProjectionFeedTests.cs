@@ -51,7 +51,9 @@ public sealed class ProjectionFeedTests : IDisposable
         Assert.Equal(["zoe 2", "zoe 3"], await FeedAsync());
         Assert.Equal(1, (await Client.GetStatusAsync("p")).Offset);
         Store(offset: 3);
-        Assert.Equal("P", string.Concat(_journal.KindsOfKeys().Where(kind => kind is 'P' or 'O')));
+        Assert.Equal(
+            ["P 5065", "P 5070"],   // Only the history of handled events and the record remain.
+            _journal.Dump().Where(pair => pair[0] is 'P' or 'O').Select(pair => pair[..6]));
     }
 
     [Fact]
