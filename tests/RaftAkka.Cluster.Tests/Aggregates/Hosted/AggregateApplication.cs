@@ -44,7 +44,10 @@ internal sealed class AggregateApplication(IHost host) : IAsyncDisposable
         {
             Includes = type => type.Namespace == typeof(Course).Namespace || type.Namespace == "Wallets",
         };
-        return new HostBuilder().ConfigureServices(services =>
+
+        // In production, only the test kit lets a new cluster found itself.
+        var environment = hasTestKit ? Environments.Production : Environments.Development;
+        return new HostBuilder().UseEnvironment(environment).ConfigureServices(services =>
         {
             add(services);
             services.AddPatientAkka("studio", akka =>
