@@ -37,7 +37,7 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         var bytes = Encode(id, emitted);
         Reserve(SizeOf(name, bytes));
-        _effects.Add(new EmitEvent(name, bytes));
+        _effects.Add(new EmitEvent(name, bytes) { Offset = handled.Offset });
     }
 
     public void Add(string key, decimal amount)

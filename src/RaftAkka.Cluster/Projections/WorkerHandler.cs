@@ -22,7 +22,7 @@ internal sealed class WorkerHandler(ProjectionPlan plan, int worker) : ScopedHan
     {
         if (pending.IsNotice)
         {
-            if (_handler is IErasingProjectionHandler erasing && plan.Types.ReadsIdOf(pending.Record.Span))
+            if (_handler is IErasingProjectionHandler erasing)
                 await erasing.EraseAsync(Encoding.UTF8.GetString(pending.ReadId()), token)
                     .ConfigureAwait(false);
             return new HandledEvent(pending, Effects: [], Bytes: 0, ReminderEdits: 0);

@@ -125,7 +125,10 @@ internal sealed class Erasures(
         TryRemove(name);
 
         var hasHistory = revision > 0 || highest > 0;
-        if (!hasHistory && (id is not null || needsMark))
+
+        // An erased event that a projection has yet to handle may emit to this id, which has no events yet.
+        var isAwaited = id is null && !isAggregate && feed.HasNotices();
+        if (!hasHistory && (id is not null || needsMark || isAwaited))
         {
             erasePolls.OnErased(name, ++counters.LastOffset);   // An actor may have only snapshots.
             polls.OnErased(name);   // The tail of the live queries has no holes.
@@ -139,6 +142,7 @@ internal sealed class Erasures(
                 Revision = Math.Max(old.Revision, revision),
                 SequenceNr = Math.Max(old.SequenceNr, isAggregate || revision > 0 ? highest : 0),
             });
+        else if (isAwaited) EraseMarks.Put(state, name, old with { Offset = counters.LastOffset });
         return id is not null;
     }
 

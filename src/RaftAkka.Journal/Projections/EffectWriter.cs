@@ -15,6 +15,23 @@ internal sealed class EffectWriter(
 {
     private readonly ProjectionMessages _messages = new(state, ids, reminders);
 
+    /// <summary>
+    /// Leaves out what an erased event emits to an id that was erased after it. Without the projection's lag,
+    /// that erase would have removed it. Call it while the state still has the events.
+    /// </summary>
+    public IReadOnlyList<ProjectionEffect> WithoutErasedEmits(
+        ReadOnlyMemory<byte> projection, IReadOnlyList<ProjectionEffect> effects)
+    {
+        if (!counters.HasCatalog) return effects;
+
+        return [.. effects.Where(effect => effect is not EmitEvent emit || !IsLate(emit))];
+
+        bool IsLate(EmitEvent emit) =>
+            emit.Offset > 0 && emit.Offset < ErasedAt(emit.Id.Span)
+            && ProjectionFeed.Find(state, projection.Span, emit.Offset) is { } cause
+            && IsErased(new Unpacker(cause).Bytes(), emit.Offset);
+    }
+
     /// <summary>Why the effects cannot be applied together; null if they can.</summary>
     public JournalRefusal? RefusalOf(IReadOnlyList<ProjectionEffect> effects)
     {
@@ -56,8 +73,12 @@ internal sealed class EffectWriter(
     }
 
     // Workers get the events of an erased id, which may have begun a new life since.
-    private bool IsErased(ReadOnlySpan<byte> name, long offset) => ids.Find(name) is not { } id
-        || (counters.HasCatalog && offset <= (id.ErasedAt ??= EraseMarks.OffsetOf(state, name)));
+    private bool IsErased(ReadOnlySpan<byte> name, long offset) =>
+        ids.Find(name) is null || (counters.HasCatalog && offset <= ErasedAt(name));
+
+    private long ErasedAt(ReadOnlySpan<byte> name) => ids.Find(name) is { } id
+        ? id.ErasedAt ??= EraseMarks.OffsetOf(state, name)
+        : EraseMarks.OffsetOf(state, name);
 
     private JournalRefusal? RefusalOf(EmitEvent emit)
     {

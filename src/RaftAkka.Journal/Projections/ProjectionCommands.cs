@@ -107,7 +107,7 @@ internal sealed class ProjectionCommands(
         var history = counters.HasCatalog ? HandledHistory.Open(state, store.Name.Span, record) : null;
         if (history?.NeedsList(store, record.LowestOffset(slices)) == true) return new ListMissing();
 
-        var fresh = history?.NewEffectsOf(store) ?? store.Effects;
+        var fresh = effects.WithoutErasedEmits(store.Name, history?.NewEffectsOf(store) ?? store.Effects);
         if (effects.RefusalOf(fresh) is { } refusal) return refusal;
 
         feed.Pass(store.Name.Span, record, slices, store.Offset);

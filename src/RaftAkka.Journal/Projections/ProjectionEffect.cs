@@ -9,7 +9,11 @@ internal abstract record ProjectionEffect;
 /// <summary>Appends an event to an id, with that id's next number.</summary>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Event">The <see cref="EventFields"/>, whose sequence number is ignored.</param>
-internal sealed record EmitEvent(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Event) : ProjectionEffect;
+internal sealed record EmitEvent(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Event) : ProjectionEffect
+{
+    /// <summary>The offset of the handled event. A worker of 0.8.0 sends 0.</summary>
+    public long Offset { get; init; }
+}
 
 /// <summary>Adds an amount to the total with a key.</summary>
 internal sealed record AddToTotal(ReadOnlyMemory<byte> Key, decimal Amount) : ProjectionEffect;

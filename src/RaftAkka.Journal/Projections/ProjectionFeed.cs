@@ -58,6 +58,14 @@ internal sealed class ProjectionFeed(
         }
     }
 
+    /// <summary>Whether any projection has yet to pass a notice.</summary>
+    public bool HasNotices() => Array.Exists(table.ToArray(), pair =>
+    {
+        var after = pair.Value.LowestOffset(Slices.All);
+        using var notices = EventFeed.Scan(state, Keys.NoticesFor(pair.Key), after, long.MaxValue);
+        return notices.MoveNext();
+    });
+
     /// <summary>
     /// Deletes what some slices pass on their way to an offset, and the totals of the ids whose notices they
     /// pass. Call it before their effects are applied: those have only what followed the notice.
@@ -99,13 +107,20 @@ internal sealed class ProjectionFeed(
     public IEnumerable<long> OffsetsAfter(long offset) =>
         ReadAllAfter(offset).Select(item => Keys.Position(item.Key)).Distinct().Order();
 
-    /// <summary>Moves the items after an offset behind a gap, as the events among them have moved.</summary>
+    /// <summary>
+    /// Moves the items after an offset behind a gap, as the events among them have moved. The mark of an
+    /// erase moves with its notice, because it tells the erased events from those of the id's next life.
+    /// </summary>
     public void Move(long after, Func<long, long> newOffsetOf)
     {
         foreach (var (key, record) in ReadAllAfter(after))
         {
+            var (old, moved) = (Keys.Position(key), newOffsetOf(Keys.Position(key)));
             state.Delete(key);
-            state.Put(Keys.At(key.AsSpan(..^sizeof(long)), newOffsetOf(Keys.Position(key))), record);
+            state.Put(Keys.At(key.AsSpan(..^sizeof(long)), moved), record);
+            if (EventFields.OfRecord(record, out var id).IsNotice
+                && EraseMarks.Find(state, id) is var mark && mark.Offset == old)
+                EraseMarks.Put(state, id, mark with { Offset = moved });
         }
     }
 

@@ -24,14 +24,16 @@ internal static class ProjectionReads
         while (reached == last && feed.MoveNext())
         {
             var next = feed.Record;
+            var item = EventFields.OfRecord(next, out _);
             if (pending.Passed == PassedMax) reached = feed.Offset - 1;
             else if (!pending.Selects(feed.Offset, next)) continue;
-            else if (query.TakesNotices || !EventFields.OfRecord(next, out _).IsNotice)
+            else if (item.IsNotice ? query.TakesNotices : record.Tag is [] || item.HasTag(record.Tag))
                 reached = Page.TryAdd(items, feed.Offset, next, query.PageBytes) ? last : feed.Offset - 1;
 
-            // A worker of 0.8.0 cannot read a notice. It must store the effects of the earlier events first,
-            // and then an offset behind the notice, even if no event follows.
-            else if (items.Length > 0) reached = feed.Offset - 1;
+            // A worker of 0.8.0 cannot read a notice, and must store the effects of earlier events first.
+            else if (item.IsNotice && items.Length > 0) reached = feed.Offset - 1;
+
+            // Only a stored offset frees such a notice, or an event that was kept for an earlier tag.
             else passedMin = SlicePage.PassedMax;
         }
 

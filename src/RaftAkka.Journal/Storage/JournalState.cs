@@ -125,6 +125,7 @@ internal sealed class JournalState
         _polls.OnOpened(Counters);
         var (gap, moved) = _losses.AddGap(now, committed ?? Counters.LastOffset, _feed.OffsetsAfter);
         _projections.OnLoss(gap, moved);
+        _ids.ForgetErases();
         _views.OnLoss(gap);
         _repeatedErases.OnLoss();
         _reminderTable.EndCommand();

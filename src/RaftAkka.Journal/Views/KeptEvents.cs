@@ -6,8 +6,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Views;
 
 /// <summary>
-/// The deleted events that views still read. They have keys of their own, so recoveries, queries and
-/// projections see a delete as they do without views.
+/// The deleted events that views still read. They have keys of their own, so all other readers see a delete
+/// as they do without views.
 /// </summary>
 internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKeeper
 {

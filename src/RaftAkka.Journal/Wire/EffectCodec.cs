@@ -29,7 +29,7 @@ internal static class EffectCodec
             switch (effect)
             {
                 case EmitEvent emit:
-                    Write(fields, EffectCode.Emit, emit.Id.Span, emit.Event.Span);
+                    Write(fields, EffectCode.Emit, emit.Id.Span, emit.Event.Span, emit.Offset);
                     break;
                 case AddToTotal add:
                     Write(fields, EffectCode.Add, add.Key.Span, Amounts.Write(amount, add.Amount));
@@ -122,7 +122,7 @@ internal static class EffectCodec
 
         return kind switch
         {
-            EffectCode.Emit => new EmitEvent(name, value),
+            EffectCode.Emit => new EmitEvent(name, value) { Offset = sequenceNr },
             EffectCode.Add => new AddToTotal(name, Amounts.Read(value.Span)),
             EffectCode.Skip => new RecordSkip(name, sequenceNr, value),
             EffectCode.EditReminders => new EditReminders(name, value) { Offset = sequenceNr },

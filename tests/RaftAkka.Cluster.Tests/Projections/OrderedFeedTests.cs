@@ -58,6 +58,17 @@ public sealed class OrderedFeedTests(SerializingSystem system) : IClassFixture<S
         });
 
     [Fact]
+    public void A_projection_of_other_ids_gets_the_notice_too() => Tell(async story =>
+    {
+        await story.WriteAsync("zoe", 1);
+        await EraseAsync(story, "zoe");
+
+        await StartAsync(story, new() { IdPrefixes = ["order-"] });
+
+        Assert.Equal(["erase zoe"], _table.Calls);
+    });
+
+    [Fact]
     public void A_handler_without_the_method_passes_the_notice() => Tell(async story =>
     {
         await story.WriteAsync("zoe", 1);

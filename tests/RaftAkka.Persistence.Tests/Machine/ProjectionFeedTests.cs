@@ -211,6 +211,38 @@ public sealed class ProjectionFeedTests : IDisposable
             new(Zoe, ReminderEdit.Encode(edits)) { Offset = offset };
     }
 
+    [Theory, InlineData(true, true), InlineData(true, false), InlineData(false, true)]
+    public async Task An_erased_event_emits_nothing_to_an_id_that_was_erased_after_it(
+        bool isCauseErased, bool hasTargetEvents)
+    {
+        if (hasTargetEvents) Write("invoice", 1);
+        Write("zoe", 1);
+        var cause = hasTargetEvents ? 2 : 1;
+        if (isCauseErased) await EraseAsync();
+        await _journal.Client.EraseAsync(Name("invoice"), default);
+
+        Store(cause, EmitTo("invoice"), EmitTo("ledger"));
+
+        var all = await _journal.Client.ReadAsync(Source.All, [], cause, long.MaxValue, default);
+        Assert.Equal(isCauseErased ? ["ledger 1"] : ["invoice 1", "ledger 1"], Show(all.Items));
+
+        EmitEvent EmitTo(string id) => new(Name(id), WriteOf(id, 0, (1, 0, [])).Events) { Offset = cause };
+    }
+
+    [Fact]
+    public async Task After_a_change_of_the_tag_a_worker_passes_the_kept_events_without_it()
+    {
+        Write("zoe", 1);
+        _journal.Apply(new DeleteEvents(Zoe, 1));
+
+        _journal.Apply(new RegisterProjection(P, Name("t"), Workers: 1));
+        _journal.Apply(new ClaimSlices(P, Worker: 0, Token: 1, Name("t")));
+
+        var query = new ReadSlices(P, Worker: 0, Token: 1, After: 0) { TakesNotices = true };
+        var page = (await _journal.Client.QueryAsync(query, default))!;
+        Assert.Equal((1, 0, SlicePage.PassedMax), (page.Reached, page.Items.Length, page.Passed));
+    }
+
     [Fact]
     public async Task An_operator_skips_an_erased_event_and_its_notice_without_a_record()
     {
@@ -235,6 +267,7 @@ public sealed class ProjectionFeedTests : IDisposable
 
         await EraseAsync();
 
+        Assert.Equal(0, _journal.WaitingPolls);
         Assert.Equal(1, (await waiting)!.Reached);
         var progress = (await Client.ReadAsync(name, default))!;
         Assert.Equal((1, _journal.Now.UtcTicks), (progress.Offset, progress.PendingTicks));
@@ -270,6 +303,8 @@ public sealed class ProjectionFeedTests : IDisposable
         _journal.Machine.Apply(new CommittedCommand { LossTime = Resumed, Body = loss.Encode() });
 
         Assert.Equal(["zoe 1", "ann 3", "zoe 0", "zoe 1"], await FeedAsync());
+        await Assert.ThrowsAsync<InvalidDataException>(
+            () => _journal.Client.QueryAsync(new ExportProjections(default), default));
         Store(Resumed + 5);
         Assert.Empty(await HoldersAsync());
     }
