@@ -178,7 +178,7 @@ internal enum LogId
     ProjectionCannotRun = 1410, // A projection cannot run, and waits.
     ProjectionRestarts = 1411, // A projection's worker starts again from its stored offset.
     OffsetNotStored = 1414, // A projection's worker waits to store its offset.
-    ProjectionWaits = 1415, // A projection waits at an event that another instance's release may handle.
+    ProjectionWaits = 1415, // A projection waits at an event whose class another release has listed.
     ViewCannotRun = 1420, // A view cannot run, and waits.
     ViewRebuilt = 1421, // A view cannot continue its file, and builds another.
     ViewBatchSplit = 1422, // A view handles a batch one event at a time.
