@@ -14,7 +14,7 @@ namespace RaftAkka.Cluster.Projections;
 /// </summary>
 /// <remarks>
 /// A release records its classes in the catalog before its first write. So a catalog that is read after an
-/// event has the list of the event's writer. Without a catalog, a worker waits at each class that it lacks.
+/// event has the list of the event's writer. Without a catalog, a worker waits at a new class that it lacks.
 /// </remarks>
 internal sealed class ClassWaits(ProjectionPlan plan)
 {
@@ -22,6 +22,7 @@ internal sealed class ClassWaits(ProjectionPlan plan)
 
     private readonly ConcurrentDictionary<StoredType, bool> _listed = new();
     private readonly ConcurrentDictionary<Type, string> _names = new();
+    private readonly PassedClasses _passed = new(plan);
     private volatile ReaderLists? _latest;
     private bool _hasWaited;
 
@@ -37,6 +38,15 @@ internal sealed class ClassWaits(ProjectionPlan plan)
         if (doubtful is []) return;
 
         var lists = await ReadListsAsync(stop).ConfigureAwait(false);
+        if (lists is null)
+        {
+            var lacked = doubtful.ToLookup(at => Types.ClassOf(events[at].Record.Span));
+            doubtful = [];
+            foreach (var ofClass in lacked.Where(one => Types.Lacks(one.Key)))
+                if (!await _passed.HasAsync(ofClass.Key, stop).ConfigureAwait(false))
+                    doubtful.AddRange(ofClass);
+        }
+
         foreach (var at in doubtful) events[at] = events[at] with { IsDoubtful = true, Lists = lists };
     }
 
@@ -53,7 +63,8 @@ internal sealed class ClassWaits(ProjectionPlan plan)
                 ? throw Wait(
                     $"this release lacks the class {Shown(stored.Name)}. Below feature level 7, the journal "
                     + "cannot tell whether another release handles it. It continues when a release with that "
-                    + $"class runs, or the journal adopts that level. {plan.CureFor(pending)}")
+                    + $"class runs, or the journal adopts that level. {plan.CureFor(pending)} That ends the "
+                    + "wait for the whole class.")
                 : unread;
 
         List<EventEnvelope> parts;
@@ -125,8 +136,9 @@ internal sealed class ClassWaits(ProjectionPlan plan)
 
         var shown = Shown(stored);
         throw Wait(
-            $"another release handles the class {shown}, and this one does not. It continues when a release "
-            + "with that class, or with an upcaster for it, runs. To pass over those events instead, run "
+            $"this release does not handle the class {shown} for that id, but the journal lists it for the "
+            + "projection. It continues when a release runs that handles the event, or has an upcaster for "
+            + "it. To pass over that class instead, run "
             + $"'raftakka-journal projections drop-class {plan.Name} \"{shown}\"'.");
     }
 

@@ -3,22 +3,14 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Catalog;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Handling;
-using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
-using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
 
-/// <summary>A node that has started later has changed the projection's tag.</summary>
-internal sealed class TagReplacedException(string message) : InvalidOperationException(message);
-
 /// <summary>
-/// Looks after a projection on one node: registers it, keeps its workers alive, and measures its lag. All
-/// nodes follow the tag and the number of workers in the journal, so an old and a new one never compete.
+/// Looks after a projection on one node: registers it, keeps its workers alive, and measures its lag.
 /// </summary>
 internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 {
@@ -28,8 +20,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
     private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WorkerHost _workers = new(system, plan);
-    private volatile bool _isRegistered;
-    private bool _hasCoordinator;
+    private readonly ProjectionRegistration _registration = new(plan);
 
     public ProjectionPlan Plan => plan;
 
@@ -51,12 +42,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
             {
                 try
                 {
-                    await PassGateAsync(stop).ConfigureAwait(false);
                     var status = await RegisterAsync(stop).ConfigureAwait(false);
-
-                    // Only a node that can run the projection gets workers.
-                    if (status.Tag != plan.Options.Tag) _workers.Leave();
-                    RequireTag(status);
                     if (Collision is null)
                         await _workers.KeepAsync(status.Workers, stop).ConfigureAwait(false);
                     (Latest[this], Failure) = (status, null);
@@ -82,24 +68,6 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
         }
     }
 
-    /// <exception cref="InvalidOperationException">The journal's projection has another tag.</exception>
-    public void RequireTag(ProjectionStatus stored)
-    {
-        if (stored.Tag == plan.Options.Tag) return;
-
-        var facts = $"The projection '{plan.Name}' has offsets for {Describe(stored.Tag)}, and this node "
-            + $"wants {Describe(plan.Options.Tag)}, so it runs no workers.";
-        throw _isRegistered
-            ? new TagReplacedException(
-                $"{facts} The node that starts last decides. Finish the rollout, or restart this node.")
-            : new InvalidOperationException(
-                $"{facts} A tag can only change once the journal has adopted feature level 7. Keep the old "
-                + "tag until 'raftakka-journal status' shows that level.");
-    }
-
-    private static string Describe(string? tag) =>
-        tag is null ? "all events" : $"the tag '{MessageText.Line(tag)}'";
-
     private static Meter NewMeter()
     {
         var meter = new Meter(RaftTelemetry.MeterName);
@@ -115,43 +83,19 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                 unit, description);
     }
 
-    private async Task PassGateAsync(CancellationToken stop)
+    // Only a node that can run the projection gets workers.
+    private async Task<ProjectionStatus> RegisterAsync(CancellationToken stop)
     {
         try
         {
             await plan.Client.Journal.PassAsync(plan.Release, stop).ConfigureAwait(false);
+            return await _registration.KeepAsync(stop).ConfigureAwait(false);
         }
-        catch (ReleaseRefusedException) when (Collision is null && !_hasCoordinator)
+        catch (Exception e)
+            when (e is ReleaseRefusedException or ProjectionHaltedException && Collision is null)
         {
-            _hasCoordinator =
-                await WorkerPlacement.TryStartCoordinatorAsync(system, plan).ConfigureAwait(false);
+            await _workers.LeaveAsync().ConfigureAwait(false);
             throw;
-        }
-    }
-
-    // Only a start sets the tag and the workers. Later looks register again if the projection was removed.
-    private async Task<ProjectionStatus> RegisterAsync(CancellationToken stop)
-    {
-        while (true)
-        {
-            if (await plan.Client.ReadAsync(plan.Key, stop).ConfigureAwait(false) is { } progress)
-            {
-                var status = ProjectionClient.StatusOf(plan.Name, progress);
-                var hasTag = status.Tag == plan.Options.Tag;
-                if (_isRegistered |= hasTag && status.Workers == plan.Options.Workers) return status;
-
-                // Below feature level 7, the journal keeps a projection's first tag.
-                if (!hasTag
-                    && await plan.Client.Journal.ReadRevisionAsync(stop).ConfigureAwait(false) is null)
-                    return status;
-            }
-
-            var command = new RegisterProjection(plan.Key, plan.Tag, plan.Options.Workers);
-            var reply = await plan.Client.Journal.ExecuteAsync(command, stop).ConfigureAwait(false);
-            _isRegistered = reply is TooManyProjections
-                ? throw new ArgumentException(
-                    $"The journal has its limit of {JournalLimits.ProjectionsMax} projections. Remove one.")
-                : true;
         }
     }
 }

@@ -34,7 +34,7 @@ public sealed record ProjectionOptions
 
     /// <summary>
     /// The tag of the events; by default null, for all events. After a change, the projection continues from
-    /// its offset. The node that starts last decides.
+    /// its offset. A return to a former tag needs an operator's consent.
     /// </summary>
     public string? Tag { get; set; }
 

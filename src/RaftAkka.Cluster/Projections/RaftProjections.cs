@@ -139,7 +139,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 ? HealthCheckResult.Degraded(Describe(status))
                 : HealthCheckResult.Healthy(Describe(status));
         }
-        catch (TagReplacedException e)
+        catch (ProjectionHaltedException e) when (!e.StopsRollout)
         {
             return HealthCheckResult.Degraded(e.Message);
         }
@@ -262,8 +262,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         {
             var status = await GetStatusAsync(name, token).ConfigureAwait(false);
             if (monitor?.Plan.Release?.Refusal is { } refusal) throw new InvalidOperationException(refusal);
+            if (monitor?.Failure is ProjectionHaltedException halted)
+                throw new ProjectionHaltedException(halted.Message) { StopsRollout = halted.StopsRollout };
 
-            monitor?.RequireTag(status);
             return status;
         }
         catch (KeyNotFoundException e) when (monitor?.Failure is { } cause)

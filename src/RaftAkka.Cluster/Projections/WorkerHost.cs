@@ -16,6 +16,7 @@ internal sealed class WorkerHost(ActorSystem system, ProjectionPlan plan)
     private Placement? _placement;
     private Task _left = Task.CompletedTask;
     private long? _leftAt;
+    private bool _hasCoordinator;
 
     private TimeSpan SinceLeaving => _leftAt is { } at ? plan.Clock.GetElapsedTime(at) : TimeSpan.MaxValue;
 
@@ -24,7 +25,7 @@ internal sealed class WorkerHost(ActorSystem system, ProjectionPlan plan)
     {
         if (plan.Waits.TakeWait() && SinceLeaving >= LeaveInterval && system.Settings.HasCluster
             && Akka.Cluster.Cluster.Get(system).State.Members.Count > 1)
-            Leave();
+            await LeaveAsync().ConfigureAwait(false);
         if (!_left.IsCompleted || SinceLeaving < plan.Options.Absence) return;
 
         _placement ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
@@ -32,8 +33,10 @@ internal sealed class WorkerHost(ActorSystem system, ProjectionPlan plan)
     }
 
     /// <summary>Ends this node's region, so that sharding moves its workers.</summary>
-    public void Leave()
+    public async Task LeaveAsync()
     {
+        _hasCoordinator = _hasCoordinator || _placement is not null
+            || await WorkerPlacement.TryStartCoordinatorAsync(system, plan).ConfigureAwait(false);
         if (_placement?.Region is not { } region) return;
 
         region.Tell(GracefulShutdown.Instance, ActorRefs.NoSender);

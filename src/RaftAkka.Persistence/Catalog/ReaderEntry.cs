@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Serialization;
 using RaftAkka.Persistence.Calls;
 
@@ -35,6 +36,22 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
     public static string KeyOf(string kind, string name) => $"{kind} '{name}'";
 
     public static string PrefixOf(string kind, string name) => $"reader/{kind}/{name}/";
+
+    /// <summary>Ends the lists of a removed reader, so that they bind no new one of its name.</summary>
+    public static CatalogEntry RemovalOf(string kind, string name) =>
+        new($"removed/{kind}/{name}", "{}"u8.ToArray());
+
+    public static long RemovedAt(CatalogContent catalog, string kind, string name) =>
+        catalog.Find(RemovalOf(kind, name).Name)?.Revision ?? 0;
+
+    /// <summary>The entries of a reader since its last removal. The latest comes last.</summary>
+    public static IEnumerable<CatalogEntry> ListsOf(CatalogContent catalog, string kind, string name) =>
+        catalog.Under(PrefixOf(kind, name)).Where(one => one.Revision > RemovedAt(catalog, kind, name));
+
+    /// <summary>Whether it takes all types and the other lists some, or reads ids that it omits.</summary>
+    public bool IsWiderThan(ReaderEntry other) => (Listed is [] && other.Listed is not [])
+        || (other.Ids is { } few
+            && (Ids is null || Ids.Prefixes.Any(prefix => !few.Reads(Encoding.UTF8.GetBytes(prefix)))));
 
     /// <summary>
     /// The change by which a reader passes over a class. Its acceptance drops the class from all lists that

@@ -12,7 +12,7 @@ internal sealed class ReaderLists(CatalogContent catalog, DeclaredReader reader,
 
     private readonly ReleaseList[] _all =
     [
-        .. from entry in catalog.Under(ReaderEntry.PrefixOf(reader.Kind, reader.Name))
+        .. from entry in ReaderEntry.ListsOf(catalog, reader.Kind, reader.Name)
            let value = entry.As<ReaderEntry>()
            select new ReleaseList(entry.Revision, value.Ids, value.Listed is [], [.. value.Classes]),
     ];

@@ -20,9 +20,8 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
     private readonly UpcastSearch _upcasts = new(reader, journal, payloads);
 
     /// <summary>The name of this release's entry.</summary>
-    public string EntryName => field ??= Prefix + CatalogValues.HashOf(Hashed);
-
-    private string Prefix => ReaderEntry.PrefixOf(reader.Kind, reader.Name);
+    public string EntryName =>
+        field ??= ReaderEntry.PrefixOf(reader.Kind, reader.Name) + CatalogValues.HashOf(Hashed);
 
     private ReaderEntry Hashed => new(System, Listed, []) { Ids = reader.Ids?.Resolve(payloads.System) };
 
@@ -43,8 +42,9 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
             || (reader.EventTypes is [] && !IsProjection))
             return new Comparison([], []);
 
-        var ran = catalog.Under(Prefix).Select(entry => entry.As<ReaderEntry>()).ToList();
-        var same = catalog.Find(EntryName)?.As<ReaderEntry>();
+        var lists = ReaderEntry.ListsOf(catalog, reader.Kind, reader.Name).ToList();
+        var ran = lists.ConvertAll(entry => entry.As<ReaderEntry>());
+        var same = lists.Find(entry => entry.Name == EntryName)?.As<ReaderEntry>();
 
         // With a list that has run, this is a restart or a rollback. It only must not convert less than then.
         var taken = same?.Converted ?? ran.SelectMany(one => one.Listed.Concat(one.Converted));
@@ -66,13 +66,15 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
             Handler = reader.Handler?.ToString(),
             Upcast = IsProjection ? await _upcasts.FindAsync(catalog, token).ConfigureAwait(false) : null,
         };
-        return new Comparison(conflicts, ChangeFor(own, catalog));
+        return new Comparison(conflicts, ChangeFor(own, lists, catalog));
     }
 
-    // A release whose class an operator has dropped lists it again.
-    private CatalogEntry[] ChangeFor(ReaderEntry own, CatalogContent catalog)
+    // A release lists a dropped class again. And one that takes all types or more ids must come after the
+    // narrower ones, or their workers would not wait for it.
+    private CatalogEntry[] ChangeFor(ReaderEntry own, List<CatalogEntry> lists, CatalogContent catalog)
     {
-        if (catalog.Find(EntryName) is not { } entry) return [CatalogValues.EntryOf(EntryName, own)];
+        if (lists.Find(one => one.Name == EntryName) is not { } entry)
+            return [CatalogValues.EntryOf(EntryName, own)];
 
         var same = entry.As<ReaderEntry>();
         var taken = own.Listed is []
@@ -80,7 +82,8 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
                 .Select(one => one.Name)
             : own.Classes;
         if (same.Converted.ToHashSet().SetEquals(own.Converted) && same.Handler == own.Handler
-            && !own.Classes.Except(same.Classes).Any() && !taken.Any(IsDropped))
+            && !own.Classes.Except(same.Classes).Any() && !taken.Any(IsDropped)
+            && !lists.Exists(one => one.Revision > entry.Revision && own.IsWiderThan(one.As<ReaderEntry>())))
             return [];
 
         var upcast = (same.Upcast ?? []).Where(one => !IsDropped(one)).Union(own.Upcast ?? []);

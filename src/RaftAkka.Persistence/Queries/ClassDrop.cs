@@ -17,8 +17,9 @@ internal static class ClassDrop
         var catalog = await journal.ReadRevisionAsync(token).ConfigureAwait(false) is null
             ? null
             : await journal.ReadCatalogAsync(token).ConfigureAwait(false);
-        List<ReaderEntry> lists =
-            [.. catalog?.Under(ReaderEntry.PrefixOf(Kind, name)).Select(one => one.As<ReaderEntry>()) ?? []];
+        List<ReaderEntry> lists = catalog is null
+            ? []
+            : [.. ReaderEntry.ListsOf(catalog, Kind, name).Select(one => one.As<ReaderEntry>())];
         var known = lists.SelectMany(list => list.Classes).Distinct().Order(StringComparer.Ordinal).ToList();
 
         // A release without event types lists no names, so only a waiting worker can confirm one.

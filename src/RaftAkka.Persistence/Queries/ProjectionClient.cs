@@ -3,7 +3,9 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
@@ -219,6 +221,10 @@ public class ProjectionClient
                 + "effects. Nothing was removed. First deploy a release without it, or reset it instead.");
 
         await ChangeAsync(name, own => new RemoveProjection(own), cancellationToken).ConfigureAwait(false);
+        if (await Journal.ReadRevisionAsync(cancellationToken).ConfigureAwait(false) is null) return;
+
+        var removal = ReaderEntry.RemovalOf(EventConsumer.Projection, name);
+        await Journal.TryChangeCatalogAsync(null, [removal], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

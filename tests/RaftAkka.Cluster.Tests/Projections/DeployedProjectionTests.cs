@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence.Query;
@@ -8,6 +9,8 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -101,9 +104,31 @@ public sealed class DeployedProjectionTests : IDisposable
         await first.WriteAsync("r0", "untagged", 4);
 
         await changed.AssertCopiedAsync("r", ids: 1, count: 4);
-        var health = await second.Projections.CheckHealthAsync("r");
+
+        await using var back = new ProjectingApplication(_members);
+        back.Projections.Start("r", Copy, new() { Tag = "r" });
+        Assert.Null((await back.Projections.GetStatusAsync("r")).Tag);
+        var health = await back.Projections.CheckHealthAsync("r");
         Assert.Equal(HealthStatus.Degraded, health.Status);
-        Assert.Contains("offsets for all events, and this node wants the tag 'r'", health.Description);
+        var code = Assert.Single(Regex.Matches(health.Description!, @"catalog accept (\w+)")).Groups[1].Value;
+        await back.Projections.Journal.TryChangeCatalogAsync(null, [Conflict.AcceptanceOf(code)], default);
+        await Within.Eventually(
+            "the tag returns", () => back.Projections.GetStatusAsync("r"), status => status.Tag == "r");
+    }
+
+    [Fact]
+    public async Task An_instance_does_not_recreate_a_projection_that_was_removed()
+    {
+        await using var running = new ProjectingApplication(Server);
+        running.Projections.Start("r", Copy);
+        await running.Projections.WaitForEndAsync("r", Patience.Limit);
+
+        await running.Projections.Journal.ExecuteAsync(new RemoveProjection("r"u8.ToArray()), default);
+
+        await Within.Eventually(
+            "health says so", () => running.Projections.CheckHealthAsync("r"),
+            health => health.Description!.Contains("was removed", StringComparison.Ordinal));
+        Assert.Empty(await running.Projections.ListAsync());
     }
 
     [Fact]

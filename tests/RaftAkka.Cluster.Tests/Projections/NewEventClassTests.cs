@@ -107,7 +107,7 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_first_list_does_not_wait_for_the_release_that_took_all_events()
+    public async Task A_first_list_waits_for_a_release_without_one_only_if_that_runs_later()
     {
         var old = Run(hasFees: true);
         await StartFirstAsync(old, Options());
@@ -119,6 +119,30 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
 
         await next.Projections.WaitForEndAsync(Name, Patience.Limit);
         Assert.Equal([new("Deposit", 2)], await next.Projections.GetTotalsAsync(Name));
+
+        await next.Projections.PauseAsync(Name, Patience.Limit);
+        var again = Run(hasFees: true);
+        again.Projections.Start(Name, Count, Options());
+        await again.WriteAsync("bob", Name, new Fee());
+        await again.DisposeAsync();
+        await next.Projections.ResumeAsync(Name);
+        Assert.Contains(StoredFee, await AwaitWaitAsync(next));
+    }
+
+    [Fact]
+    public async Task The_lists_of_a_removed_projection_bind_no_new_one()
+    {
+        var old = Run(hasFees: true);
+        await StartFirstAsync(old, Options(typeof(Deposit), typeof(Fee)));
+        await old.DisposeAsync();
+        var next = Run(hasFees: true);
+        await next.Projections.ResetAsync(Name);   // No claim is left to probe.
+        await next.Projections.RemoveAsync(Name);
+
+        next.Projections.Start(Name, Count, Options(typeof(Deposit)));
+        await next.WriteAsync("ann", Name, new Fee());
+
+        Assert.Empty((await next.Projections.WaitForEndAsync(Name, Patience.Limit)).Failures);
     }
 
     [Fact]
@@ -141,7 +165,7 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Below_level_7_a_worker_waits_at_each_class_that_it_lacks_and_a_tag_stays()
+    public async Task Below_level_7_a_worker_waits_at_a_new_class_that_it_lacks_and_a_tag_stays()
     {
         await _running[0].DisposeAsync();
         _running.Add(new($"{At(_folder["held"])}id = n1, hold-feature-level = on, {_members}"));
@@ -154,13 +178,23 @@ public sealed class NewEventClassTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<ArgumentException>(() => old.Projections.DropClassAsync(Name, StoredFee));
         var tagged = Run(hasFees: true).Projections;
         tagged.Start(Name, Count, new() { Tag = Name });
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => tagged.WaitForEndAsync(Name));
+        var refusal = await Assert.ThrowsAnyAsync<InvalidOperationException>(
+            () => tagged.WaitForEndAsync(Name));
         Assert.Contains("A tag can only change once", refusal.Message);
 
         var next = Run(hasFees: true).Projections;
         next.Start(Name, Count, Options(typeof(Deposit), typeof(Fee)));
         await next.WaitForEndAsync(Name, Patience.Limit);
         Assert.Equal(1, await next.GetTotalAsync(Name, nameof(Fee)));
+
+        // As with the class of another program, which a worker of 0.8.0 has passed over.
+        await next.PauseAsync(Name, Patience.Limit);
+        await _running[^1].WriteAsync("eve", Name, new Fee());
+        await _running[^1].DisposeAsync();
+        var lacking = Run(hasFees: false).Projections;
+        lacking.Start(Name, Count, Options(typeof(Deposit)));
+        await lacking.ResumeAsync(Name);
+        await lacking.WaitForEndAsync(Name, Patience.Limit);
     }
 
     [Fact]
