@@ -7,6 +7,7 @@ using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.JournalTesting.DirectJournal;
@@ -104,6 +105,46 @@ public sealed class ErasedKeyTests : IDisposable
         _journal.Apply(new EraseId(Ann));
 
         Assert.Equal(0, Count('B'));
+    }
+
+    [Fact]
+    public void A_restore_reads_the_same_hashes_from_an_unfinished_erase_as_from_a_finished_one()
+    {
+        _journal.Apply(WriteOf("ann@example.com", 0, (1, 1, [])) with { CommandId = Name("entity") });
+        var keys = StoreMany(JournalLimits.DeleteKeysMax);
+        _journal.Apply(new EraseWithRecipients(Ann, []));
+        Assert.Contains('y', _journal.KindsOfKeys());
+
+        var early = ReadHashes();
+        Erase();
+
+        Assert.Equal(keys.Count + 1, early.Count);
+        Assert.Equal(ReadHashes(), early);
+
+        List<(string, long)> ReadHashes()
+        {
+            using var view = _journal.OpenView();
+            return [.. ErasedKeys.ReadAll(view).Select(one => (Convert.ToHexString(one.Name), one.Expiry))
+                .Order()];
+        }
+    }
+
+    [Fact]
+    public async Task An_imported_mark_counts_for_an_id_that_the_target_has_cached()
+    {
+        _journal.Apply(WriteOf("ann@example.com", 0, (1, 1, [])));
+        Erase();
+        var marks = await _journal.Client.QueryAsync(new ExportMarks(default), default);
+        _target.Apply(new ImportEvents(After: 0, LastOffset: 2));
+        var stale = new StoreSnapshot(Ann, 0, 0, default) { KnownOffset = 1 };
+
+        // The first one adds the id, and the second one looks for its mark.
+        _target.Apply(stale);
+        _target.Apply(stale);
+        Assert.IsType<Done>(_target.Apply(new ImportMarks(marks)));
+        _target.Apply(new EndImport(LastOffset: 2));
+
+        Assert.IsType<HistoryErased>(_target.Apply(stale));
     }
 
     [Fact]
