@@ -14,7 +14,7 @@ internal sealed record ImportMarks(PairPage Pairs) : JournalCommand;
 /// <summary>The marks of erased ids in a copy: pairs of an id's hash and its stored mark.</summary>
 internal static class MarkCopies
 {
-    /// <summary>Answers the query. A mark of 0.8.0 has no numbers, and stays behind.</summary>
+    /// <summary>Answers the query. It leaves out the marks that have only an offset.</summary>
     public static PairPage Read(ExportMarks query, IStateReader view, Packer items)
     {
         using var marks = EraseMarks.ScanAfter(view, query.After.Span);

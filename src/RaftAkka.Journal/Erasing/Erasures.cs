@@ -87,11 +87,12 @@ internal sealed class Erasures(
 
     /// <summary>
     /// Whether a write follows, or a snapshot has, events that an erase may have removed. This also stops
-    /// senders without a known offset.
+    /// senders without a known offset. The erase of an id without events does not count, because that id's
+    /// events may be in another journal, and its later snapshots are then valid.
     /// </summary>
     public bool HasErased(ReadOnlySpan<byte> id, long sequenceNr) =>
-        sequenceNr > (ids.Find(id)?.Highest ?? 0) && EraseMarks.OffsetOf(state, id) > 0
-        && ids.Lacks(id, sequenceNr);
+        sequenceNr > (ids.Find(id)?.Highest ?? 0)
+        && EraseMarks.Find(state, id) is { Offset: > 0, HadNoEvents: false } && ids.Lacks(id, sequenceNr);
 
     private static SortedSet<long> ReadUnfinished(IStateReader state)
     {
@@ -134,7 +135,7 @@ internal sealed class Erasures(
             polls.OnErased(name);   // The tail of the live queries has no holes.
         }
 
-        if (hasHistory || needsMark)
+        if (hasHistory || needsMark || (isAggregate && id is not null))
             EraseMarks.Put(state, name, old with
             {
                 Offset = counters.LastOffset,
@@ -142,7 +143,12 @@ internal sealed class Erasures(
                 Revision = Math.Max(old.Revision, revision),
                 SequenceNr = Math.Max(old.SequenceNr, isAggregate || revision > 0 ? highest : 0),
             });
-        else if (isAwaited) EraseMarks.Put(state, name, old with { Offset = counters.LastOffset });
+        else if (id is not null || isAwaited)
+            EraseMarks.Put(state, name, old with
+            {
+                Offset = counters.LastOffset,
+                HadNoEvents = old.Offset == 0 || old.HadNoEvents,
+            });
         return id is not null;
     }
 

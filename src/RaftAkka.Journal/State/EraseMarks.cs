@@ -7,21 +7,30 @@ namespace RaftAkka.Persistence.State;
 /// <summary>What remains of an erased id. An id that was never erased has the default.</summary>
 /// <param name="Offset">The offset of its last erase.</param>
 /// <param name="Erases">
-/// How often it was erased. The erase command of 0.8.0 changes neither this nor the following numbers.
+/// How often it was erased. An erase before feature level 7 changes neither this nor the following numbers.
 /// </param>
 /// <param name="Revision">Its last <see cref="AggregateHead.Revision"/>; 0 for a plain actor.</param>
 /// <param name="SequenceNr">The number of its aggregate's last event; 0 for a plain actor.</param>
 internal readonly record struct EraseMark(
     long Offset, long Erases = 0, long Revision = 0, long SequenceNr = 0)
 {
+    /// <summary>
+    /// Whether its erases have found no event, as for an actor that stores only snapshots. Such erases do not
+    /// count in <see cref="Erases"/>. The mark is stored in the long form, with zeros.
+    /// </summary>
+    public bool HadNoEvents { get; init; }
+
     public static EraseMark Decode(ReadOnlySpan<byte> stored)
     {
         var fields = new Unpacker(stored);
         var offset = fields.Number();
-        return fields.HasMore ? new(offset, fields.Number(), fields.Number(), fields.Number()) : new(offset);
+        if (!fields.HasMore) return new(offset);
+
+        var erases = fields.Number();
+        return new(offset, erases, fields.Number(), fields.Number()) { HadNoEvents = erases == 0 };
     }
 
-    public Packer WriteTo(Packer fields) => Erases > 0
+    public Packer WriteTo(Packer fields) => Erases > 0 || HadNoEvents
         ? fields.Number(Offset).Number(Erases).Number(Revision).Number(SequenceNr)
         : fields.Number(Offset);
 }

@@ -249,7 +249,7 @@ internal sealed class ActorHistory(string id)
                 ? WriterConflictException.AfterErase(_id, _highest)
                 : WriterConflictException.AfterLoss(_id, _highest, changed.Survived);
 
-        if (changed is HistoryErased && HasSnapshotOfJournal)
+        if (changed is HistoryErased && (HasSnapshotOfJournal || HasOnlySnapshots))
             throw WriterConflictException.AfterErase(_id, _recoveredSnapshot);
 
         // A snapshot can be ahead of the events. If it is lost, another writer can use its number.

@@ -30,7 +30,7 @@ internal sealed class EventReplays(
         // The events must be of the same history as the snapshot.
         var journal = client();
         var actor = ActorHistory.Of(journal, name);
-        var atLoad = after > 0 && actor?.Loaded?.Journal == journal ? actor.Loaded : null;
+        var atLoad = actor?.Loaded?.Journal == journal ? actor.Loaded : null;
         var ahead = actor is null ? null : journal.ReadAhead.Take(name, actor, after);
 
         // Otherwise the journal's actor would deserialize the events, while all other requests wait.
@@ -40,7 +40,7 @@ internal sealed class EventReplays(
                 .ConfigureAwait(false);
         if (ahead is null && atLoad is not null && atLoad.Offset != page.LastOffset)
         {
-            await RequireNoLossSinceLoadAsync(id, name, after, atLoad.Offset, token).ConfigureAwait(false);
+            await RequireSameHistoryAsync(id, name, after, atLoad.Offset, token).ConfigureAwait(false);
             if (await IsNumberUsedSinceLoadAsync(name, after, atLoad, page, token).ConfigureAwait(false))
                 throw new InvalidOperationException(
                     $"After snapshot {after} of \"{id}\" was loaded, another writer stored or deleted "
@@ -112,7 +112,7 @@ internal sealed class EventReplays(
 
     // A restore can lose a snapshot and no event. If a rejected event has used up that snapshot's number,
     // another writer may since have stored an event with it, which this recovery would skip.
-    private async Task RequireNoLossSinceLoadAsync(
+    private async Task RequireSameHistoryAsync(
         string id, byte[] name, long number, long offsetAtLoad, CancellationToken token)
     {
         var gaps = await client().GapsAsync(token, name).ConfigureAwait(false);
@@ -120,10 +120,16 @@ internal sealed class EventReplays(
             throw new EventsLostException(
                 gaps.All[^1],
                 $"Snapshot {number} of \"{id}\" was loaded before a loss. Start the actor again. ");
+
+        // The read does not check an offset of 0, which a journal without any event has.
+        if (gaps.ErasedAt > offsetAtLoad)
+            throw new InvalidOperationException(
+                $"Snapshot {number} of \"{id}\" was loaded before an erase. Start the actor again.",
+                new IdErasedException());
     }
 
-    // The erase of an id without events leaves no mark, and frees the numbers of its snapshot. The rule is
-    // that of a StoreSnapshotAhead: no event up to the snapshot's number may have come since.
+    // Before feature level 7, the erase of an id without events leaves no mark, and frees the numbers of its
+    // snapshot. The rule is that of a StoreSnapshotAhead: no event up to that number may have come since.
     private async Task<bool> IsNumberUsedSinceLoadAsync(
         byte[] name, long number, JournalAtLoad atLoad, Page now, CancellationToken token)
     {

@@ -7,8 +7,8 @@ namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// Guards an actor that has recovered from the snapshot of an id without events, whose first writes were
-/// rejected. The erase of such an id leaves no new mark, and frees the snapshot's numbers. So the rule here
-/// is that the id must have no event up to that number: the actor's state would lack it.
+/// rejected. Before feature level 7, the erase of such an id leaves no new mark, and frees the snapshot's
+/// numbers. So the id must have no event up to that number: the actor's state would lack it.
 /// </summary>
 /// <param name="journal">The journal that had the snapshot.</param>
 /// <param name="actor">The actor's history.</param>

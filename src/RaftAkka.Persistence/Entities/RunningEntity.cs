@@ -31,7 +31,7 @@ internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory hist
         if (history.Offset < erasedAt) return true;
         if (!history.HasOnlySnapshots) return false;
 
-        // The erase of an id without events leaves no mark, because its events may be in another journal.
+        // Before feature level 7, the erase of an id without events leaves no mark.
         var any = new FindSnapshot(Name, new SnapshotRange(From: 0, To: long.MaxValue));
         return (await journal.QueryAsync(any, default).ConfigureAwait(false)).Header is null;
     }

@@ -1,6 +1,7 @@
 using RaftAkka.Client;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Tests.Machine;
@@ -8,8 +9,8 @@ using RaftAkka.Persistence.Tests.Machine;
 namespace RaftAkka.Persistence.Tests.CommandIds;
 
 /// <summary>
-/// An id's first write is rejected, so it has a snapshot but no event. Its erase leaves no mark, and another
-/// writer then stores an event with the snapshot's number.
+/// An id has a snapshot but no event, usually because its first write is rejected. Before feature level 7,
+/// its erase leaves no mark, and another writer then stores an event with the snapshot's number.
 /// </summary>
 public sealed class ErasedSnapshotTests : IDisposable
 {
@@ -146,6 +147,34 @@ public sealed class ErasedSnapshotTests : IDisposable
             _journal.Client, afterLoad: () => first.PersistAsync("second"));
 
         Assert.Null(await actor.PersistAsync("third"));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task An_actor_with_only_snapshots_cannot_undo_its_erase(bool hasRecovered)
+    {
+        _journal.Apply(new AdoptCatalog());
+        var actor = await Writer.RecoverAsync(_journal.Client);
+        await actor.SaveSnapshotAsync();
+        if (hasRecovered) actor = await RecoverAsync();
+
+        await EraseAsync();
+
+        await Assert.ThrowsAsync<WriterConflictException>(actor.SaveSnapshotAsync);
+        await Assert.ThrowsAsync<WriterConflictException>(() => actor.PersistAsync("first"));
+        Assert.DoesNotContain('S', _journal.Server.KindsOfKeys());
+        await (await Writer.RecoverAsync(_journal.Client)).SaveSnapshotAsync();
+    }
+
+    [Fact]
+    public async Task A_recovery_fails_if_the_erase_follows_the_load_of_a_snapshot_without_a_number()
+    {
+        _journal.Apply(new AdoptCatalog());
+        await (await Writer.RecoverAsync(_journal.Client)).SaveSnapshotAsync();
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => Writer.RecoverFromSnapshotAsync(_journal.Client, afterLoad: EraseAsync));
+
+        Assert.IsType<IdErasedException>(failure.InnerException);
     }
 
     public void Dispose() => _journal.Dispose();

@@ -1,5 +1,6 @@
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -35,9 +36,11 @@ public sealed class EraseTests : IDisposable
 
     // Its actor has its events in another journal, and may have saved a snapshot before the first one.
     [Theory]
-    [InlineData(0), InlineData(7)]
-    public async Task An_erased_id_without_events_may_store_a_snapshot_with_any_number(long newest)
+    [InlineData(0, false), InlineData(7, false), InlineData(0, true), InlineData(7, true)]
+    public async Task An_erased_id_without_events_may_store_a_snapshot_with_any_number(
+        long newest, bool hasCatalog)
     {
+        if (hasCatalog) _journal.Apply(new AdoptCatalog());
         _journal.Apply(new StoreSnapshot(Name("a"), newest, 0, default));
 
         Assert.True((await _journal.Client.EraseAsync(Name("a"), default))!.HasRemovedId);
