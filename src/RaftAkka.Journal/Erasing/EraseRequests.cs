@@ -9,11 +9,14 @@ namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>
 /// The erase before feature level 7. It removes an id with the messages that it has sent, and then does what
-/// <see cref="ContinueErasing"/> does.
+/// <see cref="ContinueErasing"/> does. From that level on, the journal applies <see cref="ToErase"/> instead.
 /// </summary>
 internal sealed record EraseId(ReadOnlyMemory<byte> Id) : JournalCommand
 {
     public override ReadOnlyMemory<byte> Scope => Id;
+
+    /// <summary>It names no recipients, because the sender of this command cancels their reminders.</summary>
+    public EraseWithRecipients ToErase() => new(Id, Recipients: []);
 }
 
 /// <summary>
@@ -103,7 +106,7 @@ internal sealed record EraseContinues(bool HasRemovedId, long Dropped = 0) : Jou
     public const int DroppedMax = 1000;
 }
 
-/// <summary>Waits for erases after an offset. <see cref="EraseId"/> omits an id without events.</summary>
+/// <summary>Waits for erases after an offset. Before level 7, it misses an id without events.</summary>
 internal sealed record PollErases(long After) : JournalQuery<EraseNews>;
 
 /// <summary>The ids that may have been erased between the offset of a poll and the last one.</summary>

@@ -34,7 +34,7 @@ internal sealed class BackedUpErases : IJournalErases
     {
         var erase = TryDecode(command) switch
         {
-            EraseId old => new EraseWithRecipients(old.Id, []),
+            EraseId old => old.ToErase(),
             EraseWithRecipients own => own,
             StoreAndErase write =>
                 new EraseWithRecipients(write.Id, [write.Recipient]) { IsAggregate = true },

@@ -106,6 +106,9 @@ internal sealed class JournalState
     public JournalReply Apply(JournalCommand command, long now)
     {
         _feed.BeginCommand(now);
+        // A tool of 0.8.0 can still connect, and must not drop sent messages or forget keys.
+        if (command is EraseId old && Counters.HasCatalog) command = old.ToErase();
+
         _snapshots.Expire(now);
         if (RefusalOf(command) is { } refusal) return refusal;
 

@@ -91,7 +91,7 @@ internal static class ReplyCodec
             (ReplyCode.More, RemoveSnapshots) => new RemovalContinues(From: frame.N1),
             (ReplyCode.More, EraseId or EraseWithRecipients or ContinueErasing) =>
                 new EraseContinues(HasRemovedId: frame.N2 > 0, Dropped: frame.N1),
-            (ReplyCode.Conflict, EraseWithRecipients) => new ImportUnfinished(),
+            (ReplyCode.Conflict, EraseId or EraseWithRecipients) => new ImportUnfinished(),
             (ReplyCode.MessagePending, _) => EraseFrames.PendingOf(frame),
 
             (ReplyCode.More, ReleaseEvents) => new ReleaseContinues(After: frame.N1),

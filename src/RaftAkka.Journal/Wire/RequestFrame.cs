@@ -113,6 +113,9 @@ internal enum FrameKind
 /// </summary>
 internal readonly record struct RequestFrame(FrameKind Kind, Source Source, ReadOnlyMemory<byte> Name)
 {
+    /// <summary>Later clients recognize an old server by these words in a failure.</summary>
+    public const string UnknownFormat = "the request has format";
+
     /// <summary>
     /// The highest feature level of a request. No request has level 3, which servers report for the layout
     /// of their files.
@@ -187,10 +190,9 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             throw new InvalidDataException(
                 "this cluster stores a journal of Akka.Persistence, and the request is not for a journal");
 
-        // Later clients recognize an old server by these words.
         if (version is < Version or > Version + FeatureLevelMax)
             throw new InvalidDataException(
-                $"the request has format {version}, and this server knows {Version + FeatureLevelMax}: "
+                $"{UnknownFormat} {version}, and this server knows {Version + FeatureLevelMax}: "
                 + "upgrade the servers");
 
         var fields = new Unpacker(bytes.Span[2..]);

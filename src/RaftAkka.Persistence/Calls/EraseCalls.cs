@@ -60,8 +60,7 @@ internal static class EraseCalls
         CancellationToken token)
     {
         var start = options.Clock.GetTimestamp();
-        var recipients = await EraseRecipients.FindAsync(client, id, listed, options, token)
-            .ConfigureAwait(false);
+        var recipients = await FindRecipientsAsync().ConfigureAwait(false);
         for (var pause = FirstPause; ; pause = 2 * pause < PauseMax ? 2 * pause : PauseMax)
         {
             var reply = await TryAsync().ConfigureAwait(false);
@@ -72,7 +71,15 @@ internal static class EraseCalls
             if (pending.NeedsOperator || left <= TimeSpan.Zero) throw EraseRefusals.Of(id, pending);
 
             await options.DelayAsync(pause < left ? pause : left, token).ConfigureAwait(false);
+            if (listed is not null) continue;
+
+            // The journal may have adopted feature level 7 during the wait.
+            listed = await EraseRecipients.ReadCatalogAsync(client, id, token).ConfigureAwait(false);
+            if (listed is not null) recipients = await FindRecipientsAsync().ConfigureAwait(false);
         }
+
+        Task<List<string>> FindRecipientsAsync() =>
+            EraseRecipients.FindAsync(client, id, listed, options, token);
 
         async Task<JournalReply> TryAsync()
         {

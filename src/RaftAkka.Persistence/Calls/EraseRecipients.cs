@@ -4,6 +4,7 @@ using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -18,7 +19,12 @@ internal static class EraseRecipients
         {
             return await client.QueryAsync(new FindRecipients(id), token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is QueryFailedException { IsFinal: true } or NotPermittedException)
+        catch (QueryFailedException e)
+            when (e.Message.Contains(RequestFrame.UnknownFormat, StringComparison.Ordinal))
+        {
+            return null;   // The leader runs 0.8.0.
+        }
+        catch (NotPermittedException)
         {
             // A leader of 0.8.0 lacks the query, and so permits it to no limited role. If the role lacks the
             // id, the next call fails, too.

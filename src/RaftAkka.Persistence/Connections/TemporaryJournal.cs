@@ -44,7 +44,7 @@ internal static class TemporaryJournal
 
     /// <summary>Why a request is refused; null if it loses nothing.</summary>
     public static string? RefusalOf(JournalRequest request) =>
-        request is ActorCommand or ChangeReminders or EraseId && !IsOfSharding(request)
+        request is ActorCommand or ChangeReminders or EraseId or EraseWithRecipients && !IsOfSharding(request)
             ? $"The tool {Inspection.EntryName} has only loaded this application, so the journal is "
                 + "temporary, and refuses a write that it would lose. Skip your writes and the consumers of "
                 + $"queues if Assembly.GetEntryAssembly()?.GetName().Name is \"{Inspection.EntryName}\"."

@@ -2,6 +2,7 @@ using RaftAkka.Client;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
@@ -196,13 +197,55 @@ public sealed class ConditionalEraseTests : IDisposable
     }
 
     [Fact]
-    public async Task The_command_of_release_0_8_still_removes_sent_messages()
+    public async Task The_command_of_release_0_8_keeps_sent_messages_and_the_last_numbers()
     {
         Decide("ann", Message("ann", "bob", 1));
 
-        _journal.Apply(new EraseId(Ann));
+        Assert.Equal(new EraseContinues(HasRemovedId: true), _journal.Apply(new EraseId(Ann)));
 
-        Assert.Empty(await AllAsync());
+        Assert.Equal("w/bob", Assert.Single(await AllAsync()).Recipient);
+        Assert.Equal((2, 1, 1, 1), MarkOf("w-ann"));
+    }
+
+    [Fact]
+    public async Task An_erase_that_waits_across_the_adoption_of_the_level_follows_the_new_rules()
+    {
+        using var upgraded = new DirectJournal();
+        upgraded.Apply(With(WriteOf("w-ann", 0, (1, 1, [])), Message("ann", "bob", 1)));
+        var waits = 0;
+        var options = new EraseOptions
+        {
+            Aggregate = "w/ann",
+            Timeout = TimeSpan.MaxValue,
+            DelayAsync = (_, _) =>
+            {
+                Assert.Equal(1, ++waits);
+                return Task.FromResult(upgraded.Apply(new AdoptCatalog()));
+            },
+        };
+
+        await upgraded.Client.EraseAsync(Ann, default, options);
+
+        Assert.Equal(1, waits);
+        Assert.Single(await ListAsync(upgraded.Client.ListRemindersAsync([], long.MaxValue, default)));
+    }
+
+    [Theory]
+    [InlineData("the request has format 8, and this server knows 7: upgrade the servers", true)]
+    [InlineData("the catalog's entry aggregate/w names no aggregate", false)]
+    public async Task Only_a_server_that_lacks_the_query_for_recipients_gets_the_earlier_erase(
+        string reason, bool isErased)
+    {
+        _journal.Apply(WriteOf("actor", 0, (1, 1, [])));
+        _journal.BeforeQuery = () =>
+        {
+            _journal.BeforeQuery = null;
+            throw new QueryFailedException(reason) { IsFinal = true };
+        };
+
+        var failure = await Record.ExceptionAsync(() => _journal.Client.EraseAsync(Name("actor"), default));
+
+        Assert.Equal((isErased, isErased ? null : reason), (MarkOf("actor").Offset > 0, failure?.Message));
     }
 
     [Fact]
@@ -226,13 +269,15 @@ public sealed class ConditionalEraseTests : IDisposable
     [Fact]
     public async Task A_repetition_counts_an_erase_of_release_0_8_once()
     {
-        Decide("ann");
-        _journal.Apply(new EraseId(Ann));
+        using var upgraded = new DirectJournal();
+        upgraded.Apply(WriteOf("w-ann", 0, (1, 1, [])));
+        upgraded.Apply(new EraseId(Ann));
 
-        await _journal.Client.EraseAsync(Ann, default);
-        await _journal.Client.EraseAsync(Ann, default);
+        upgraded.Apply(EraseAnn);
+        upgraded.Apply(EraseAnn);
 
-        Assert.Equal(1, MarkOf("w-ann").Erases);
+        using var view = upgraded.OpenView();
+        Assert.Equal(1, EraseMarks.Find(view, Ann).Erases);
     }
 
     [Theory]
@@ -315,6 +360,10 @@ public sealed class ConditionalEraseTests : IDisposable
         Assert.True((await events.Client.EraseAsync(Name("actor"), default, options))!.HasRemovedId);
         Assert.Empty(await AllAsync());
     }
+
+    [Fact]
+    public void The_temporary_journal_of_an_inspection_refuses_it() =>
+        Assert.NotNull(TemporaryJournal.RefusalOf(EraseAnn));
 
     private static ReminderEdit Timer(string to, string key) => Due($"w/{to}", key, DateTimeOffset.UnixEpoch);
 

@@ -98,13 +98,13 @@ public sealed class ErasedKeyTests : IDisposable
     }
 
     [Fact]
-    public void The_erase_of_the_earlier_release_keeps_no_hash()
+    public void The_erase_of_the_earlier_release_keeps_the_hashes_too()
     {
         Store(Change(Paid));
 
         _journal.Apply(new EraseId(Ann));
 
-        Assert.Equal(0, Count('B'));
+        AssertUsed(UsedKey.DoneBeforeErase, Paid);
     }
 
     [Fact]

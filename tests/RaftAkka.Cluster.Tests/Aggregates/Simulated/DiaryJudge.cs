@@ -32,10 +32,12 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
 
     private readonly Dictionary<string, Order> _orders = [];
     private readonly HashSet<string> _everStored = [], _outcomes = [], _calledUnstored = [];
+    private readonly HashSet<string> _everUsedKeys = [];
     private readonly List<ImmutableDictionary<string, Book>> _history = [];
     private ImmutableDictionary<string, Book> _books = Ids.ToImmutableDictionary(id => id, _ => Empty);
     private ImmutableDictionary<string, Book> _backup = Ids.ToImmutableDictionary(id => id, _ => Empty);
     private int _jumps;
+    private bool _hasLevel7;
 
     public long Applied { get; private set; }
 
@@ -55,6 +57,9 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
 
     public void OnHeardDone(Order order) =>
         require(HasOneOutcome, _everStored.Contains(order.Word), $"{order} is called done");
+
+    public void OnHeardErasedKey(string key) =>
+        require(HasOneOutcome, _everUsedKeys.Contains(key), $"{key} is called used before an erase");
 
     /// <summary>Call it only for an order that no other call has sent, or will send.</summary>
     public void OnHeardUnstored(Order order)
@@ -79,7 +84,8 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
     public void OnCommand(JournalCommand command, JournalReply reply)
     {
         Seen.UnionWith([command.GetType().Name, reply.GetType().Name]);
-        if (command is EraseId erase) BeginEra(_books.SetItem(IdOf(erase.Id), Empty), "erase");
+        if (command is EraseId erase && IdOf(erase.Id) is var erased)
+            BeginEra(_books.SetItem(erased, AfterErase(_books[erased])), "erase");
         if (command is not StoreDecisions write || reply is not Done) return;
 
         _history.Add(_books);
@@ -98,6 +104,7 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
     public void Check(long applied, IStateReader state)
     {
         Applied = applied;
+        _hasLevel7 = Counters.Read(state).HasCatalog;
         var broken = JournalInvariants.BrokenIn(state);
         require("the journal keeps its invariants", broken is [], string.Join("; ", broken));
         foreach (var (id, book) in _books)
@@ -125,6 +132,15 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
         Act.Remind => book with { Alarm = order.Word },
         Act.Cancel => book with { Alarm = null },
         _ => book,
+    };
+
+    // From feature level 7 on, the sent messages and the revision stay, and the keys until they expire.
+    private Book AfterErase(Book book) => !_hasLevel7 ? Empty : book with
+    {
+        Pages = Empty.Pages,
+        Alarm = null,
+        UsedThroughJump =
+            book.UsedThroughJump.ToImmutableDictionary(key => key.Key, key => Math.Min(key.Value, _jumps)),
     };
 
     private void BeginEra(ImmutableDictionary<string, Book> books, string cause)
@@ -155,6 +171,7 @@ internal sealed class DiaryJudge(Action<string, bool, string> require, Payloads 
         var used = before.UsedThroughJump.SetItem(key, mayExpire ? _jumps : int.MaxValue);
         _books = _books.SetItem(id, after with { UsedThroughJump = used });
         _everStored.Add(order.Word);
+        _everUsedKeys.Add(key);
         _outcomes.Add(text);
     }
 

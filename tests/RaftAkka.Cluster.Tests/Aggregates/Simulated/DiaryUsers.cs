@@ -90,6 +90,12 @@ internal sealed class DiaryUsers(
             outcome = await caller.CallAsync<string>(InputKind.Command, id, order, key, default);
         }
         catch (AggregateCallException e)
+            when (e.Message.Contains("before the aggregate was erased", StringComparison.Ordinal))
+        {
+            judge.OnHeardErasedKey(key ?? order.Word);
+            return null;
+        }
+        catch (AggregateCallException e)
         {
             judge.Seen.Add($"{e.Failure}");
             var mayFault = order is SlowOrder || order.Act == Act.Throw;
