@@ -32,6 +32,7 @@ internal sealed class RestoreAtStart(
     private static readonly TimeSpan CleanUpMax = TimeSpan.FromSeconds(5);
 
     private readonly Lock _queueing = new();
+    private readonly HintFile _emptyStart = EmptyStartOf(settings);
     private volatile Task _lastQueued = Task.CompletedTask;
     private volatile CancellationTokenSource? _preparation;
     private volatile bool _isAdopted;
@@ -43,12 +44,23 @@ internal sealed class RestoreAtStart(
     /// <inheritdoc/>
     public BackupHistory? Silent { get; private set; }
 
+    /// <inheritdoc/>
+    public bool HasStartedEmpty { get; private set; } =
+        EmptyStartOf(settings).Read() is [var setting] && setting == settings.BackupRestore;
+
     private string Snapshots => Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory);
 
     // One in each directory, because the snapshots may be on another volume.
     private string StagedLog => Path.Combine(settings.DataDirectory, StagingName);
 
     private string StagedSnapshots => Path.Combine(Snapshots, StagingName);
+
+    /// <inheritdoc/>
+    public void OnEmptyStart()
+    {
+        HasStartedEmpty = true;
+        _emptyStart.Write([settings.BackupRestore ?? "off"]);
+    }
 
     /// <inheritdoc/>
     public Task<TargetListing> ListAsync() => InBackground(() =>
@@ -117,6 +129,10 @@ internal sealed class RestoreAtStart(
             throw;
         }
     }).GetAwaiter().GetResult();
+
+    // Has the value of backup.restore at the last start without data.
+    private static HintFile EmptyStartOf(RaftNodeSettings settings) =>
+        new(settings.DataDirectory, "restore-setting", isNeeded: _ => settings.RestoresToPast);
 
     private static Task<T> InBackground<T>(Func<T> work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -25,6 +25,10 @@ internal sealed class VolumeRestore(
 
     public string? Progress => null;
 
+    public bool HasStartedEmpty { get; private set; }
+
+    public void OnEmptyStart() => HasStartedEmpty = true;
+
     public Task<TargetListing> ListAsync() => Later(_backups.List);
 
     public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity)

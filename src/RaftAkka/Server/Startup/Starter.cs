@@ -63,7 +63,7 @@ internal sealed class Starter
     /// <summary>Whether the servers or their application may bootstrap without an operator.</summary>
     public bool HasPermit => _permit.IsValid(_server.CalendarTime);
 
-    /// <summary>Says that the settings ask for an earlier moment than the server has; or null.</summary>
+    /// <summary>Says that the server has kept its data, and ignores <c>backup.restore</c>; or null.</summary>
     public string? IgnoredRestore { get; private set; }
 
     private string Target => _server.Settings.BackupTarget!;
@@ -95,7 +95,10 @@ internal sealed class Starter
         // raft.join guards against an empty start. A restore is the operator's order to found a cluster.
         if (Log == OwnLog.Restored && _server.Settings.Joins)
             _members.Assume(Members.ListedIn(_server.Settings));
-        if (Log == OwnLog.OfCluster && _server.Settings.RestoresToPast)
+
+        var backups = _server.Parts.Start.Backups;
+        if (Log == OwnLog.Empty) backups?.OnEmptyStart();
+        if (Log == OwnLog.OfCluster && _server.Settings.RestoresToPast && backups?.HasStartedEmpty != true)
             IgnoredRestore = StartTexts.KeepsItsData(_server.Settings);
     }
 

@@ -18,6 +18,15 @@ internal interface IRestoreSource
     /// <summary>How far a long preparation is, or what it waits for; null if there is no news.</summary>
     string? Progress { get; }
 
+    /// <summary>
+    /// Whether the server has begun without data under the present <c>backup.restore</c>. Its data then comes
+    /// from that restore, or from the server that has run it.
+    /// </summary>
+    bool HasStartedEmpty { get; }
+
+    /// <summary>Makes <see cref="HasStartedEmpty"/> true, also for later starts with this setting.</summary>
+    void OnEmptyStart();
+
     Task<TargetListing> ListAsync();
 
     /// <summary>Restores the moment that the settings name, beside the server's empty log.</summary>

@@ -106,6 +106,10 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
 
         public string? Progress => null;
 
+        public bool HasStartedEmpty { get; private set; }
+
+        public void OnEmptyStart() => HasStartedEmpty = true;
+
         public Task<TargetListing> ListAsync() => Listing.Task;
 
         public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity) =>
