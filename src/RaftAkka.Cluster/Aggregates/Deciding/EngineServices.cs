@@ -119,8 +119,10 @@ internal sealed class EngineServices
     /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
     public void WarnOfFailedRead(string id, Exception failure)
     {
-        // The loader has already logged an unusable history, and the loop an abandoned round.
-        if (failure is UnusableHistoryException or OperationCanceledException || Instance.IsStopping())
+        // The loader has already logged an unusable history, and the loop an abandoned round. A load that an
+        // erase has overtaken is no fault, and its retry succeeds.
+        if (failure is UnusableHistoryException or OperationCanceledException or LoadOvertakenException
+            || Instance.IsStopping())
             return;
 
         Warnings.Add(

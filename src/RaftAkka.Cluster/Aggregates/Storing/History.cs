@@ -25,6 +25,10 @@ internal sealed class UnusableHistoryException(string fact, string cure, Excepti
     public bool IsOfKeptState { get; init; }
 }
 
+/// <summary>An erase, a restore or a new snapshot has overtaken a load, which has to begin again.</summary>
+internal sealed class LoadOvertakenException()
+    : InvalidOperationException("The aggregate's history has changed while it was loaded.");
+
 /// <summary>A state from which a replay continues.</summary>
 /// <param name="Value">The application's state.</param>
 /// <param name="After">The number of the last event that it covers.</param>
@@ -89,7 +93,7 @@ internal sealed class History
     public async Task<StoredSnapshot> ReadSnapshotAsync(SnapshotHeader header, ReadOnlyMemory<byte> lastBytes)
     {
         var bytes = await SnapshotCalls.ReadAsync(Journal, _name, header, lastBytes, default)
-            .ConfigureAwait(false) ?? throw Changed();
+            .ConfigureAwait(false) ?? throw new LoadOvertakenException();
         await _services.Scheduler.Switch();
         return new StoredSnapshot(header, bytes);
     }
@@ -168,7 +172,7 @@ internal sealed class History
             page ??= await ReadPageAsync(after).ConfigureAwait(false);
             bytes += page.Items.Length;
             if (bytes > bytesMax) return null;
-            if (page.Head < Highest) throw Changed();
+            if (page.Head < Highest) throw new LoadOvertakenException();
             if (page.DeletedTo > after)
                 throw new UnusableHistoryException(
                     $"Its events up to number {page.DeletedTo} are deleted, and this journal has no snapshot "
@@ -197,15 +201,12 @@ internal sealed class History
         var now = await Journal.QueryAsync(new ReadIdStatus(_name, default), default).ConfigureAwait(false);
         if (!CommittedState.IsSameHistory(now.Gaps, Gaps.LastOffset)
             || (snapshotNr > Highest && now.Highest != Highest))
-            throw Changed();
+            throw new LoadOvertakenException();
     }
 
     /// <summary>Whether the id was erased, or the journal restored, since this history was opened.</summary>
     public async Task<bool> IsReplacedAsync() => !CommittedState.IsSameHistory(
         await Journal.QueryAsync(new ReadGaps(_name), default).ConfigureAwait(false), Gaps.LastOffset);
-
-    private static InvalidOperationException Changed() =>
-        new("The aggregate's history has changed while it was loaded.");
 
     private static UnusableHistoryException Unusable(long eventNumber, Exception cause)
     {

@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 
@@ -96,7 +97,7 @@ public sealed class RivalTests : CartTest
         Do(status);
 
         if (later is [_]) Assert.Equal(["a"], ((Contents)End(load).Value).Items);
-        else Assert.Throws<InvalidOperationException>(() => End(load));
+        else Assert.Throws<LoadOvertakenException>(() => End(load));
     }
 
     [Fact]
@@ -122,6 +123,7 @@ public sealed class RivalTests : CartTest
         Do(snapshot);
 
         Assert.Matches("has changed while it was loaded", Assert.IsType<Postponed>(Replies[^1]).Reason);
+        Assert.Null(Services.Warnings.FindRecent(LogId.AggregateReadFailed));
     }
 
     [Fact]
