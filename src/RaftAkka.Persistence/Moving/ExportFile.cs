@@ -134,11 +134,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     private static int VersionFor(RawRecord record) => record switch
     {
-        RawErase => VersionWithCatalog,
-        RawCatalogEntry or RawPauses or RawReminder { Status: not null } => VersionWithCatalog,
-        RawReminder { IdempotencyKey: not null } => VersionWithCatalog,
-        RawProjection pair when pair.NeedsCatalog() => VersionWithCatalog,
-        RawErasedKeys => VersionWithCatalog,
+        _ when record.NeedsCatalog() => VersionWithCatalog,
         _ when record.HasHeaders() => VersionWithHeaders,
         RawAggregate => VersionWithAggregates,
         RawEvent { CommandId: not null } => VersionWithIds,

@@ -82,10 +82,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         try
         {
             Encode(record);
-            _getsCatalog |= record is RawErase or RawErasedKeys or RawReminder { IdempotencyKey: not null };
-            _getsCatalog |= record is RawProjection pair && pair.NeedsCatalog();
             _getsHeaders |= record.HasHeaders();
-            _getsCatalog |= record is RawCatalogEntry or RawPauses or RawReminder { Status: not null };
+            _getsCatalog |= record.NeedsCatalog();
             return record;
         }
         catch (Exception e) when (e is ArgumentException or InvalidDataException)

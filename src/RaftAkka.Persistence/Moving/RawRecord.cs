@@ -35,6 +35,10 @@ internal abstract record RawRecord
 
     public bool HasHeaders() => this is RawEvent { Headers: not null } or RawReminder { Headers: not null };
 
+    /// <summary>Whether only a journal of feature level 7 can store it.</summary>
+    public virtual bool NeedsCatalog() => this is RawCatalogEntry or RawPauses or RawErase or RawErasedKeys
+        or RawReminder { Status: not null } or RawReminder { IdempotencyKey: not null };
+
     /// <summary>One line of UTF-8, without its line break.</summary>
     public byte[] ToJson() => JsonText.EscapeInvisible(JsonSerializer.SerializeToUtf8Bytes(this, Json));
 }
@@ -124,7 +128,7 @@ internal sealed record RawGap(long Survived, long Resumed) : RawRecord
 /// <summary>A key and its value in the state of the projections, as they are stored.</summary>
 internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
 {
-    public bool NeedsCatalog() => Copying.ProjectionPairs.NeedsCatalog(Key);
+    public override bool NeedsCatalog() => Copying.ProjectionPairs.NeedsCatalog(Key);
 
     public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
 }
