@@ -19,9 +19,6 @@ internal sealed class ReminderVerb(ToolConsole console)
 {
     private const string CancelUsage = "To cancel reminders, run 'reminders cancel RECIPIENT [KEY]'.";
 
-    // So many fit a command, even with the longest names.
-    private const int CancelsMax = 500;
-
     private readonly Argument<string[]> _words = new("RECIPIENT")
     {
         Description =
@@ -74,9 +71,7 @@ internal sealed class ReminderVerb(ToolConsole console)
     {
         if (reminders is []) return 0;
 
-        var command = new ChangeReminders(ReminderEdit.Encode(reminders.Select(
-            one => new ReminderEdit(ReminderAction.Cancel, new StoredReminder(one.Recipient, one.Key)))));
-        return await run.Journal.ExecuteAsync(command, run.Stop) is RemindersChanged changed
+        return await run.Journal.CancelRemindersAsync(reminders, run.Stop) is RemindersChanged changed
             ? changed.Found
             : throw ToolException.Failed(
                 "An import into the journal is unfinished. Run it to its end, and cancel again.");
@@ -145,7 +140,7 @@ internal sealed class ReminderVerb(ToolConsole console)
         // The journal stores a message as a reminder, but an operator who clears timers must lose no payment.
         var (canceled, messages, hasSpared) = (0L, 0L, false);
         var selection = key is null ? Read(run, recipient, long.MaxValue) : Select(run, recipient, key);
-        await foreach (var some in selection.Chunk(CancelsMax))
+        await foreach (var some in selection.Chunk(ReminderCalls.CancelsMax))
         {
             var areMessages = some.ToLookup(one => key is null && MessageKeys.IsMessage(one.Key));
             canceled += await CancelAsync(run, [.. areMessages[false]]);

@@ -13,9 +13,6 @@ namespace RaftAkka.Persistence.Calls;
 /// </summary>
 internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions options)
 {
-    // So many fit a command, even with the longest names.
-    private const int CancelsMax = 500;
-
     private readonly string _text = Encoding.UTF8.GetString(id);
     private long _dropped;
 
@@ -106,11 +103,9 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
         JournalClient journal, string recipient, Func<StoredReminder, bool> goes, CancellationToken token)
     {
         var all = journal.ListRemindersAsync(new StoredReminder(recipient, "").Name(), long.MaxValue, token);
-        await foreach (var some in all.Where(goes).Chunk(CancelsMax).ConfigureAwait(false))
+        await foreach (var some in all.Where(goes).Chunk(ReminderCalls.CancelsMax).ConfigureAwait(false))
         {
-            var edits = some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(recipient, one.Key)));
-            await journal.ExecuteAsync(new ChangeReminders(ReminderEdit.Encode(edits)), token)
-                .ConfigureAwait(false);
+            await journal.CancelRemindersAsync(some, token).ConfigureAwait(false);
             HasCanceled = true;
             _dropped += some.Count(one => MessageKeys.IsMessage(one.Key) && !IsInHandler(one));
         }

@@ -9,6 +9,18 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>The calls for reminders that applications, the tool and copies share.</summary>
 internal static class ReminderCalls
 {
+    /// <summary>So many cancels fit one command, even with the longest names.</summary>
+    public const int CancelsMax = 500;
+
+    /// <summary>Cancels up to <see cref="CancelsMax"/> reminders by their names.</summary>
+    public static Task<JournalReply> CancelRemindersAsync(
+        this JournalClient client, IEnumerable<StoredReminder> reminders, CancellationToken token)
+    {
+        var edits = reminders.Select(
+            one => new ReminderEdit(ReminderAction.Cancel, new StoredReminder(one.Recipient, one.Key)));
+        return client.ExecuteAsync(new ChangeReminders(ReminderEdit.Encode(edits)), token);
+    }
+
     /// <summary>
     /// Lists the reminders whose <see cref="StoredReminder.Name"/> has a prefix, page by page.
     /// </summary>
