@@ -32,13 +32,14 @@ internal sealed class KeyCopies(IStateWriter state, Counters counters, IdTable i
     public static KeyPage Read(ExportKeys query, IStateReader view, Packer items)
     {
         var (next, expired) = (query, ExpiryClocks.Read(view).OfCallers.Now);
-        if (query.Owner == ErasedKeys.Owner && KeyGroup.OfHashes([]) is var hashes)
+        if (query.Owner == ErasedKeys.Owner)
         {
             if (UnhashedKeys.ReadAll(view) is not [])
                 throw new InvalidDataException(
                     "an erase is unfinished, so a copy would lack some of its keys. If it was interrupted, "
                     + "finish it with 'raftakka-journal purge'");
 
+            var hashes = KeyGroup.OfHashes([]);
             next = Fill(hashes, query, view, expired);
             if (hashes.Keys is not []) return new KeyPage(next, hashes.WriteTo(items).WrittenMemory);
         }

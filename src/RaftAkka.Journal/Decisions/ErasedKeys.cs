@@ -20,9 +20,6 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
 
     public const int HashBytes = 16;
 
-    // An outcome that is read counts as one key for so many of its bytes.
-    private const int BytesPerKey = 4096;
-
     private readonly List<UnhashedKeys> _unhashed = UnhashedKeys.ReadAll(state);
 
     /// <summary>What the state has about a hash.</summary>
@@ -170,7 +167,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
             if (count >= JournalLimits.DeleteKeysMax) return keys with { From = row.Key };
 
             Add(HashOf(keys, row));
-            count += 3 + (row.Outcome.Length / BytesPerKey);
+            count += 3 + (row.Outcome.Length / JournalLimits.BytesPerKey);
         }
 
         return null;

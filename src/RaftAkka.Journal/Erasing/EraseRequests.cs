@@ -55,6 +55,8 @@ internal sealed record StoreAndErase : StoreDecisions
 
     /// <summary>Null unless the write is a <see cref="StoreLargeDecision"/>.</summary>
     public byte[]? Headers { get; }
+
+    public EraseWithRecipients ToErase() => new(Id, [Recipient]) { IsAggregate = true };
 }
 
 /// <summary>

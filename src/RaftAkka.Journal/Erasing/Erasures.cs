@@ -23,9 +23,6 @@ internal sealed class Erasures(
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
-    // A snapshot's record counts as one key for so many of its bytes.
-    private const int BytesPerKey = 4096;
-
     private readonly ProjectionTraces _traces = new(state, counters, projections);
     private readonly SkipTable _skips = new(state);
     private readonly RecipientErasures _recipients = new(state, reminders, purges);
@@ -42,8 +39,9 @@ internal sealed class Erasures(
         if (!isRepeated && !erase.DropsMessages && _recipients.FindPending(erase.Recipients) is { } pending)
             return pending;
 
-        var dropped = erase.DropsMessages && !isRepeated ? _recipients.CountMessages(erase.Recipients) : 0;
-        _recipients.Remove(erase.Recipients, dropsMessages: erase.DropsMessages && !isRepeated);
+        var dropsMessages = erase.DropsMessages && !isRepeated;
+        var dropped = dropsMessages ? _recipients.CountMessages(erase.Recipients) : 0;
+        _recipients.Remove(erase.Recipients, dropsMessages);
 
         // An aggregate whose first message is dropped needs a mark, or a repeated erase would drop the next.
         // The mark of an erase by the old rules lets messages pass, so a repetition completes it.
@@ -54,19 +52,15 @@ internal sealed class Erasures(
         return dropped > 0 ? new EraseContinues(exists, dropped) : step;
     }
 
-    /// <summary>Call it once the decisions of the write are stored.</summary>
-    public Done EraseAfter(StoreAndErase write)
-    {
-        _recipients.Remove([write.Recipient], dropsMessages: false);
-        Finish(write.Id.Span, TryRemoveKeepingMessages(write.Id.Span, isAggregate: true, needsMark: true));
-        return Done.Instance;
-    }
-
-    /// <summary>Erases an id again after a restore. Pending messages to it stay.</summary>
-    public void Repeat(EraseWithRecipients erase)
+    /// <summary>
+    /// Erases an id even if messages to it are pending, and keeps those. A handler's erase of its own id does
+    /// this, and so does a restore that repeats an erase.
+    /// </summary>
+    public Done EraseUnconditionally(EraseWithRecipients erase)
     {
         _recipients.Remove(erase.Recipients, dropsMessages: false);
         Finish(erase.Id.Span, TryRemoveKeepingMessages(erase.Id.Span, erase.IsAggregate, erase.IsAggregate));
+        return Done.Instance;
     }
 
     /// <summary>Deletes some keys of the first id or recipient whose erase is unfinished.</summary>
@@ -221,7 +215,7 @@ internal sealed class Erasures(
         using var stored = id.ScanSnapshots(state, snapshotsFrom, long.MaxValue, descending: false);
         for (; keys < KeysMax && stored.MoveNext(); snapshotsFrom = Keys.Position(stored.Key))
         {
-            keys += 1 + (stored.Value.Length / BytesPerKey);
+            keys += 1 + (stored.Value.Length / JournalLimits.BytesPerKey);
             snapshots.DeleteChunks(SnapshotHeader.Read(stored.Value, out _).Upload);
             state.Delete(stored.Key);
         }

@@ -68,7 +68,7 @@ internal sealed class PurgeTable
 
     private bool HasEverErased()
     {
-        using var marks = _state.Scan("Y"u8, "Z"u8);
+        using var marks = EraseMarks.ScanAfter(_state, hash: []);
         return marks.MoveNext() || _state.Find(Key) is not null;
     }
 

@@ -46,7 +46,8 @@ internal sealed class RepeatedErases(IStateWriter state, Counters counters, IdTa
             while (fields.HasMore) recipients.Add(Encoding.UTF8.GetString(fields.Bytes()));
 
             state.Delete(key);
-            erasures.Repeat(new(key.AsMemory(Prefix.Length), recipients) { IsAggregate = isAggregate });
+            erasures.EraseUnconditionally(
+                new(key.AsMemory(Prefix.Length), recipients) { IsAggregate = isAggregate });
             while (erasures.Continue() is not Done)
             {
             }

@@ -75,6 +75,9 @@ internal static class JournalLimits
     /// </summary>
     public const int DeleteKeysMax = 6000;
 
+    /// <summary>A value that an erase reads counts as one of those keys for so many of its bytes.</summary>
+    public const int BytesPerKey = 4096;
+
     /// <summary>
     /// The time after which the chunks of a snapshot are deleted if no further one arrives.
     /// </summary>

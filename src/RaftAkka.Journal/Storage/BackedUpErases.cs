@@ -36,8 +36,7 @@ internal sealed class BackedUpErases : IJournalErases
         {
             EraseId old => old.ToErase(),
             EraseWithRecipients own => own,
-            StoreAndErase write =>
-                new EraseWithRecipients(write.Id, [write.Recipient]) { IsAggregate = true },
+            StoreAndErase write => write.ToErase(),
             _ => null,
         };
         return erase is null ? null : new(Convert.ToBase64String(erase.Id.Span), erase.Encode());

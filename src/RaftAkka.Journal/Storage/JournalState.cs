@@ -187,8 +187,9 @@ internal sealed class JournalState
     {
         WriteWithReminders write => _reminders.Write(write, now),
         WriteEvents write => _events.Write(write),
-        StoreAndErase write =>
-            _decisions.Store(write, now) is JournalRefusal refusal ? refusal : _erasures.EraseAfter(write),
+        StoreAndErase write => _decisions.Store(write, now) is JournalRefusal refusal
+            ? refusal
+            : _erasures.EraseUnconditionally(write.ToErase()),
         StoreDecisions write => _decisions.Store(write, now),
         DeleteEvents delete => Delete(delete),
         AdvanceId advance => _events.Advance(advance.Id.Span, advance.To),
