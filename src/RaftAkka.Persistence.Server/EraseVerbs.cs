@@ -57,7 +57,7 @@ internal static class EraseVerbs
                 var erased = first is { HasRemovedId: true };
                 console.Out.WriteLine(
                     run.IsJson ? JsonSerializer.Serialize(new { persistenceId = id, erased })
-                    : erased ? $"Erased '{MessageText.Line(id)}'. Its bytes leave with the next purge."
+                    : erased ? $"Erased '{MessageText.Line(id)}'. The next purge removes it from the disks."
                     : $"The id '{MessageText.Line(id)}' was erased before. Any later messages to it stay: "
                         + "see 'messages list'.");
                 return ExitCode.Done;

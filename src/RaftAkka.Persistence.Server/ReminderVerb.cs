@@ -154,7 +154,7 @@ internal sealed class ReminderVerb(ToolConsole console)
             throw ToolException.Failed(
                 $"'{MessageText.Line(recipient)}' has no {noun}"
                 + $"{(key is null ? "" : $" with the key '{MessageText.Line(key)}'")}."
-                + (hasSpared ? " To lose its pending messages, pass --messages." : Hint(recipient)));
+                + (hasSpared ? " To cancel its pending messages, pass --messages." : Hint(recipient)));
 
         console.Out.WriteLine(run.IsJson
             ? JsonSerializer.Serialize(new { canceled }, JsonSerializerOptions.Web)

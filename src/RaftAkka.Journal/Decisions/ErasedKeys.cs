@@ -82,7 +82,8 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
 
     private static byte[] HashOf(ReadOnlySpan<byte> bytes) => SHA256.HashData(bytes)[..HashBytes];
 
-    // A generated key keeps its mark, which chooses its clock. A caller's hash is a valid key itself.
+    // A generated key keeps its first byte, which selects the clock of its expiry. The hash of a caller's key
+    // is hexadecimal, so that it is a valid key in an export.
     private static byte[] NameOf(byte[] idHash, ReadOnlySpan<byte> key)
     {
         var hash = HashOf([.. idHash, .. key[DecisionKeys.HeadBytes..]]);

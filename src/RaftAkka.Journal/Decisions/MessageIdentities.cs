@@ -14,8 +14,8 @@ namespace RaftAkka.Persistence.Decisions;
 /// the same ones. Other services store them, so the hashed bytes are a format.
 /// </summary>
 /// <remarks>
-/// No cause has two decisions with messages in one life of an id: such a decision acknowledges its message,
-/// or uses its caller's key for good.
+/// The hashes are unique, because between two erases of an id, each cause has only one decision that sends
+/// messages: that decision acknowledges the handled message, or uses up the caller's key.
 /// </remarks>
 internal sealed class MessageIdentities(IStateReader state, Counters counters)
 {

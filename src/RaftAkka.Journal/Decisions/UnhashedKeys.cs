@@ -5,8 +5,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>
-/// The keys of an erased id that has more than one step can hash. They count as they are, until
-/// <see cref="ErasedKeys"/> has hashed them all.
+/// The progress of an erase whose id has more keys than one step can hash. Lookups read the id's original
+/// keys until <see cref="ErasedKeys"/> has hashed them all.
 /// </summary>
 /// <param name="Owner">The number that the id has had.</param>
 /// <param name="IdHash">The hash of the id.</param>

@@ -43,8 +43,9 @@ internal sealed class Erasures(
         var dropped = dropsMessages ? _recipients.CountMessages(erase.Recipients) : 0;
         _recipients.Remove(erase.Recipients, dropsMessages);
 
-        // An aggregate whose first message is dropped needs a mark, or a repeated erase would drop the next.
-        // The mark of an erase by the old rules lets messages pass, so a repetition completes it.
+        // An aggregate without events needs a mark if the erase drops its messages. Otherwise a retry of
+        // this erase would look like a first one, and drop newer messages. An erase before feature level 7
+        // has left a mark that parks no late message, so a repeated erase upgrades that mark.
         var needsMark = erase.IsAggregate
             && (dropped > 0 || (isRepeated && EraseMarks.Find(state, erase.Id.Span).Erases == 0));
         var exists = TryRemoveKeepingMessages(erase.Id.Span, erase.IsAggregate, needsMark);

@@ -37,7 +37,7 @@ internal static class MessagesOfErased
         return new MessagePage(found, Next: []);
     }
 
-    // A new life of the sender continues its revisions, so its messages sort behind those of the erased one.
+    // An id that is used again continues its revisions, so its new messages sort behind the older ones.
     private static bool IsFromErased(string key, IStateReader view) =>
         MessageKeys.SenderOf(key) is { } sender
         && EraseMarks.Find(view, Encoding.UTF8.GetBytes(sender)) is { Erases: > 0 } mark

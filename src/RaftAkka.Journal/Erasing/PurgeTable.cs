@@ -51,7 +51,7 @@ internal sealed class PurgeTable
 
     public void EndCommand(long now)
     {
-        // Nothing tells whether a purge has followed the erases from before the adoption.
+        // The state has no record of purges before the adoption, so all earlier erases count as unpurged.
         if (_counters.HasCatalog && !_wasAdopted)
         {
             (_wasAdopted, _waiting) = (true, null);

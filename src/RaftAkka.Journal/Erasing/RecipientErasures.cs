@@ -19,7 +19,7 @@ internal sealed class RecipientErasures(IStateWriter state, ReminderTable table,
     public int CountMessages(IReadOnlyList<string> recipients) => recipients.SelectMany(MessagesOf)
         .Take(EraseContinues.DroppedMax).Count(row => !ReminderTable.IsErased(state, row));
 
-    /// <summary>Removes all reminders at once, and deletes the rows of the first ones.</summary>
+    /// <summary>Makes all reminders count as gone, and deletes as many rows as one step may.</summary>
     public void Remove(IReadOnlyList<string> recipients, bool dropsMessages)
     {
         var budget = RowsMax;
@@ -63,7 +63,8 @@ internal sealed class RecipientErasures(IStateWriter state, ReminderTable table,
         {
             if (!ReminderTable.IsErased(state, row)) return Describe(row.Reminder);
 
-            // An unfinished erase has left the row. If it has left many, the client's retry goes on.
+            // An unfinished erase has left this row. One command deletes only so many. It then reports a
+            // pending message, so that the client sends the erase again, which deletes the next ones.
             table.Delete(row);
             if (++deleted == RowsMax) return new(recipient, row.Reminder.Key, MessageObstacle.None);
         }

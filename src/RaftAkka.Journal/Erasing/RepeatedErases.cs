@@ -13,7 +13,8 @@ internal sealed record LaterErase(EraseWithRecipients Request, long Offset, bool
 
 /// <summary>
 /// Repeats the erases that a restore would undo. An erase uses up an offset, which must not be that of a lost
-/// event. So they wait under the keys <c>r id</c> for the notice of the loss, which precedes every command.
+/// event. So they are stored under the keys <c>r id</c> until <see cref="OnLoss"/>, which runs after the
+/// offsets have jumped, and before any client's command.
 /// </summary>
 internal sealed class RepeatedErases(IStateWriter state, Counters counters, IdTable ids, Erasures erasures)
 {

@@ -23,7 +23,7 @@ internal sealed record ErasedRange(long Reminders, long Messages, byte[] From)
 
 /// <summary>
 /// The recipients that had more rows than one step of an erase deletes. Such rows count as gone from the
-/// first step on. Nobody may store one again, because its new serial would bring it back.
+/// first step on. No command may update such a row, because a new serial would make it count as pending.
 /// </summary>
 internal sealed class ErasedRecipients(IStateWriter state)
 {

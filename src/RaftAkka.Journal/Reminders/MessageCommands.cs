@@ -6,7 +6,7 @@ namespace RaftAkka.Persistence.Reminders;
 /// <summary>Makes every change of a <see cref="MessageStatus"/>, also those within a claim.</summary>
 /// <param name="state">The state.</param>
 /// <param name="table">Its reminders.</param>
-/// <param name="onErasedRecipient">A message to an erased id brings that id back into the files.</param>
+/// <param name="onErasedRecipient">Makes a purge due, because such a message contains the erased id.</param>
 internal sealed class MessageCommands(IStateWriter state, ReminderTable table, Action onErasedRecipient)
 {
     /// <summary>The error of a message that the journal has parked. It is part of the state.</summary>
@@ -116,7 +116,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
                 Put(row, Parked(status) with { Run = 0 }, Never);
                 return true;
             case MessageAction.ParkAfterErase when edit.Count > status.ParkedAtErase:
-                // A rival's report can come after the operator's retry, and then only ends its run.
+                // A second instance's report may follow the operator's retry, and must not park it again.
                 var ended = status with { OpenRuns = 0, Run = 0, ParkedAtErase = edit.Count };
                 Put(row, Parked(ended) with { Error = ErasedError, ErrorTime = time.OfLeader }, Never);
                 onErasedRecipient();

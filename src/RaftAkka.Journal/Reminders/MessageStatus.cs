@@ -72,8 +72,8 @@ internal sealed record MessageStatus
     public bool IsPaused { get; init; }
 
     /// <summary>
-    /// The number of its recipient's erases when it was parked for the last of them; 0 if it never was. It
-    /// outlasts a retry, which therefore delivers it.
+    /// How often its recipient had been erased when the message was parked for that reason; otherwise 0. An
+    /// operator's retry keeps this number, so the message is then delivered, and not parked again.
     /// </summary>
     public int ParkedAtErase { get; init; }
 

@@ -45,7 +45,8 @@ internal sealed class BackedUpErases : IJournalErases
     public IDiskStateMachine CreateMachine() => new JournalMachine();
 
     // The restored state lacks the keys of the lost commands, whose retries would bring erased data back.
-    // A hash does not tell its id, but each belongs to an erase that is restored or repeated.
+    // A hash does not reveal its id, so this copies all of them. That is safe, because each belongs to an
+    // erase that the restored state has or repeats.
     public List<byte[]> Describe(List<RequestedErase> erases, IStateReader later) =>
     [
         .. erases.Select(erase => Encode(erase, later)),

@@ -13,6 +13,7 @@ namespace RaftAkka.Persistence.Wire;
 /// </summary>
 internal static class RequestEncoder
 {
+    // EraseFrames precedes DecisionFrames, because a StoreAndErase is also a StoreDecisions.
     public static byte[] Encode(this JournalRequest request) =>
         (OfEvents(request) ?? OfSnapshots(request) ?? OfReminders(request) ?? OfProjections(request)
             ?? EraseFrames.Encode(request)

@@ -80,7 +80,7 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
         return null;
     }
 
-    // One view of the state also shows the incoming messages again, because a sent one may cause one.
+    // A sent message may cause an incoming one. So this lists both kinds, from one view of the state.
     private async Task<MessagePending?> FindSentAsync(
         List<string> awaited, List<string> dropped, DecisionStatus status, CancellationToken token)
     {

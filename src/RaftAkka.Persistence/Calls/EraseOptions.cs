@@ -32,7 +32,7 @@ internal interface IOwnHandler
     StoredReminder? Message { get; }
 
     /// <summary>Lets the erase take effect with the handler's decision.</summary>
-    /// <param name="earlierErase">Erases the id before feature level 7; null from then on.</param>
+    /// <param name="eraseBeforeLevel7">Erases the id before feature level 7; null from then on.</param>
     /// <returns>False if the handler has returned already.</returns>
-    bool TryDeferErase(Func<Task>? earlierErase);
+    bool TryDeferErase(Func<Task>? eraseBeforeLevel7);
 }

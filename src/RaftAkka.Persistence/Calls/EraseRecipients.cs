@@ -49,7 +49,7 @@ internal static class EraseRecipients
                 foreach (var entity in EntityRecipient.CandidatesFor(text))
                     await RequireNoRemindersAsync(client, id, $"{entity}", token).ConfigureAwait(false);
 
-            // Otherwise an actor may only share its name with a mistyped id.
+            // If the id has never existed, it may be mistyped, and an actor of that name keeps its reminders.
             if (exists || status.Gaps.ErasedAt > 0) all.Add(text);
         }
 

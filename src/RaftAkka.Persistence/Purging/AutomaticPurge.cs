@@ -15,7 +15,7 @@ namespace RaftAkka.Persistence.Purging;
 
 /// <summary>
 /// Purges the journal while one of its servers leads, and adds an overdue purge to that server's health. The
-/// leader does this because every way of hosting has exactly one, whatever its applications may do.
+/// leader does this because every deployment has exactly one, and it needs no permission of an application.
 /// </summary>
 internal sealed class AutomaticPurge
 {
@@ -105,7 +105,8 @@ internal sealed class AutomaticPurge
         return false;
     }
 
-    // Its own server checks no access rule on this way. The others only get requests that a peer may send.
+    // The client reaches its own server by a local path, which has no access check. The other servers only
+    // get requests that a peer may send.
     private static JournalClient Connect(RaftClient raft, HostedGroup server)
     {
         var (system, group, view) = (server.System, server.Settings.Group, server.View);

@@ -42,7 +42,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
             (await journal.GapsAsync(token).ConfigureAwait(false)).LastOffset);
         await PrepareAsync(journal, token).ConfigureAwait(false);
 
-        // The servers come last, because their state has the erased ids for the views and in the messages.
+        // The servers come last, because they keep an erased id as long as a view or a message needs it.
         var removed = await RemovedCopy.FindAsync(raft, journal, token).ConfigureAwait(false);
         var patience = Patience ?? _timeout;
         var views = await journal.PurgeViewsAsync(patience, token, removed, requested).ConfigureAwait(false);

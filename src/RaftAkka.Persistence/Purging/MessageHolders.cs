@@ -59,7 +59,7 @@ internal static class MessageHolders
     }
 
     private static string Explain(StoredReminder message) =>
-        $"A {(message.Status is { IsParked: true } ? "parked" : "pending")} message has an erased id. "
-        + $"`{MessageAdvice.Command("messages retry", message)}` runs it, unless its class is paused. "
+        $"A {(message.Status is { IsParked: true } ? "parked" : "pending")} message is from or to an erased "
+        + $"id. `{MessageAdvice.Command("messages retry", message)}` runs it, unless its class is paused. "
         + $"`{MessageAdvice.Command("messages drop", message)}` removes it, which loses its effect for good.";
 }

@@ -39,7 +39,7 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
     {
         lock (_lock)
         {
-            // Erases of unknown age cannot wait for long, because a restart would forget that wait.
+            // If the erases' age is unknown, purge soon, because each restart would begin the wait again.
             var isOld = waiting.Revision == 0 && _purged is null;
             var wait = isOld ? Share(within, 2, TimeSpan.FromHours(1)) : within / 2;
 

@@ -11,7 +11,7 @@ namespace RaftAkka.Persistence.Queries;
 /// </summary>
 internal static class DeliveryFindings
 {
-    private const string Waits = "Commands go on, and new messages wait in the journal.";
+    private const string Waits = "Commands still run, and new messages wait in the journal.";
 
     public static IEnumerable<Finding> Of(Deliveries deliveries)
     {

@@ -9,7 +9,8 @@ namespace RaftAkka.Operations;
 /// <summary>The erases that a journal's backups have after a position, in any later history, too.</summary>
 internal sealed class LaterErases
 {
-    // By name, because the group of an application's leases has to ask as well, and has no journal.
+    // Loaded by name, because an application's group of leases must check the journal's backups too, and has
+    // no journal machine that could provide this.
     private const string JournalType = "RaftAkka.Persistence.Storage.BackedUpErases, RaftAkka.Journal";
 
     private readonly IJournalErases? _journal = Type.GetType(JournalType, throwOnError: false) is { } type
@@ -85,8 +86,8 @@ internal sealed class LaterErases
         {
             throw new UnusableBackupException(
                 "The restore cannot repeat the later erases, because it cannot tell which of them took "
-                + $"effect. To go on, choose {RestoreChoices.Undo}, and then erase those ids again from your "
-                + $"own records. The cause: {e.Message}");
+                + $"effect. To continue, choose {RestoreChoices.Undo}, and then erase those ids again from "
+                + $"your own records. The cause: {e.Message}");
         }
     }
 

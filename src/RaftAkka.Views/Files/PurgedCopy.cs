@@ -5,14 +5,14 @@ namespace RaftAkka.Views.Files;
 
 /// <summary>
 /// Copies a view's file without the bytes of its deleted rows. It only reads that file, on a connection of
-/// its own, so the view goes on writing and answering meanwhile.
+/// its own, so the view can write to it and answer queries during the copy.
 /// </summary>
 internal sealed class PurgedCopy(ContextSource contexts, ViewDisk disk, CancellationToken stop)
 {
-    private const int StepsPerLook = 10_000;
+    private const int StepsPerCheck = 10_000;
     private const long MiB = 1024 * 1024;
 
-    // All views hear of a purge at once, and must not count on the same free space.
+    // A purge reaches all views at once. One copies at a time, or several would plan with the same space.
     private static readonly SemaphoreSlim Rewriting = new(1);
 
     /// <param name="source">A file that has taken all erases up to <paramref name="through"/>.</param>
@@ -62,7 +62,7 @@ internal sealed class PurgedCopy(ContextSource contexts, ViewDisk disk, Cancella
     {
         var connection = FileConnection.Open(contexts, path, SqliteOpenMode.ReadWrite);
         raw.sqlite3_progress_handler(
-            connection.Sqlite.Handle, StepsPerLook, _ => stop.IsCancellationRequested ? 1 : 0, null);
+            connection.Sqlite.Handle, StepsPerCheck, _ => stop.IsCancellationRequested ? 1 : 0, null);
         return connection;
     }
 

@@ -72,7 +72,7 @@ internal sealed class QueryCommand : SqliteCommand
         }
         catch when (Watch is { IsTurnedAway: true } watch && IsRepeatable)
         {
-            // Only running it has shown that it is slow. It frees its thread, and begins again later.
+            // The statement was slow, and no permit was free. Await one, and run the statement again.
             await watch.WaitForPermitAsync(token).ConfigureAwait(false);
             return execute();
         }

@@ -33,7 +33,7 @@ internal sealed class QuerySlots(int count)
 
     public void ReleasePermit() => _permits.Release();
 
-    /// <summary>Blocks until a slow statement may go on. SQLite calls it, so it never throws.</summary>
+    /// <summary>Blocks until a slot is free. SQLite calls it, so it never throws.</summary>
     public bool TryTake(TimeSpan timeout, CancellationToken token)
     {
         var asked = _slots.WaitAsync(timeout, token);

@@ -6,14 +6,16 @@ namespace RaftAkka.Views.Reading;
 /// <summary>
 /// Watches the statements of one open connection, through SQLite's progress handler. It stops a canceled one,
 /// and lets a slow one compute only with one of the <see cref="QuerySlots"/>. An asynchronous call also needs
-/// a permit before it blocks its thread for a slot. A lookup ends before the first look, so it needs neither.
+/// a permit before it blocks its thread for a slot. A quick lookup needs neither, because it ends before
+/// SQLite first calls the handler.
 /// </summary>
 internal sealed class StatementWatch : IDisposable
 {
     // About a millisecond of work.
-    private const int StepsPerLook = 20_000;
+    private const int StepsPerCheck = 20_000;
 
-    // A long report must not keep shorter queries waiting, nor a reader whose caller does something else.
+    // A statement gives up its slot after this time. So neither a long report nor an idle reader can keep
+    // other queries waiting.
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
@@ -30,7 +32,7 @@ internal sealed class StatementWatch : IDisposable
     public StatementWatch(QuerySource source, sqlite3 handle)
     {
         (_source, _handle) = (source, handle);
-        raw.sqlite3_progress_handler(handle, StepsPerLook, _ => MayGoOn() ? 0 : 1, null);
+        raw.sqlite3_progress_handler(handle, StepsPerCheck, _ => MayContinue() ? 0 : 1, null);
     }
 
     private enum Call { Synchronous, Asynchronous, WithoutPermit }
@@ -87,14 +89,15 @@ internal sealed class StatementWatch : IDisposable
         Release();
     }
 
-    private bool MayGoOn()
+    private bool MayContinue()
     {
         _isSlow = true;
         if (Token.IsCancellationRequested) return Interrupt();
         if (_call is null or Call.Synchronous || _hasPermit || TryTakePermit())
             return HasSlot() || TryTakeSlot() || Interrupt();
 
-        // Most calls reach a row before the next look, and their reader then waits without a thread.
+        // No permit is free. Allow one more interval, in which most calls reach a row. Their reader can then
+        // await a permit without blocking a thread. Interrupt the call only if it needs longer.
         IsTurnedAway = _call == Call.WithoutPermit;
         lock (_lock) _call = Call.WithoutPermit;
         return !IsTurnedAway || Interrupt();

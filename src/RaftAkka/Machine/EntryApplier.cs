@@ -171,7 +171,8 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             case EntryKind.LeaderCommand:
                 var own = LeaderCommand.Decode(entry.Payload.Span) ?? throw Undecodable(entry);
 
-                // A restore takes an empty backup without a label for a journal's.
+                // A restore takes an empty backup without a label for a journal's. So its commands can reach
+                // another machine, which must not get them.
                 if (!own.IsFromRestore || features.Journal is not null)
                     _machine.Apply(own.AsCommitted(entry));
                 return [];

@@ -4,15 +4,17 @@ using RaftAkka.Cluster.Aggregates.Storing;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// A message to an erased aggregate ends without a decision, which would store the id again. Only its round
-/// sees this outcome, and the journal has then confirmed the state.
+/// A message to an erased aggregate is parked or dropped without a decision, because a decision would store
+/// the id again. This outcome never leaves its round, which has confirmed with the journal that the id is
+/// erased.
 /// </summary>
 internal abstract record AfterErase : Outcome
 {
     /// <returns>Null if the handler must run.</returns>
     public static AfterErase? InPlaceOfRun(Work work, CommittedState state, AggregateType type, string id)
     {
-        // The erase has removed all that the id had scheduled, and its surviving messages have no writer.
+        // The erase has removed the id's reminders, and cleared the writer of its sent messages. So if the
+        // id is this message's writer, it has sent the message after the erase.
         if (!state.IsErased || work is not PendingMessage { Stored: var message }
             || message.Writer == type.PersistenceIdOf(id))
             return null;

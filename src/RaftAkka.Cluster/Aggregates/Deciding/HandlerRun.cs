@@ -18,14 +18,14 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     private readonly TimeSpan _start = services.Scheduler.Now;
     private readonly CancellationTokenSource _limit = new();
-    private long _earlierLives;
+    private long _erasesOfId;
     private volatile Spans? _span;
 
     // A handler need not await its erase, so a lock guards these.
     private readonly Lock _ending = new();
     private bool _hasEnded;
     private bool _erases;
-    private Func<Task>? _earlierErase;
+    private Func<Task>? _eraseBeforeLevel7;
 
     public Work Work => work;
 
@@ -37,12 +37,12 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     public StoredReminder? Message => (work as PendingMessage)?.Stored;
 
-    /// <summary>Work that its handler has started may outlast it.</summary>
+    /// <summary>Whether the handler has returned. Tasks that it has started may still run.</summary>
     public bool HasEnded => Volatile.Read(ref _hasEnded);
 
     private InstanceServices Instance => services.Instance;
 
-    /// <summary>The handler of a command or message that has called this, if it is that id's.</summary>
+    /// <summary>The run in whose async flow the caller is; null unless it is a run of that id.</summary>
     public static HandlerRun? FindCurrent(EngineServices ofClass, string ofId) =>
         Current.Value is { } run && run.IsOf(ofClass, ofId) ? run : null;
 
@@ -53,7 +53,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         if (AfterErase.InPlaceOfRun(work, state, services.Type, id) is { } withheld)
             return new Proposal(withheld, state);
 
-        _earlierLives = state.Erases;
+        _erasesOfId = state.Erases;
         using var span = _span = Traces.IsListening ? StartSpan() : null;
         object? input = null;
         if (work.Kind != InputKind.Query) Current.Value = this;
@@ -70,7 +70,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
             var proposal = new DecisionEncoder(id, scoped.Aggregate, context.Now, services)
                 .Encode(work, steps, state, span?.Context ?? default);
-            if (_earlierErase is not null) await EraseBeforeLevel7Async(steps).ConfigureAwait(false);
+            if (_eraseBeforeLevel7 is not null) await EraseBeforeLevel7Async(steps).ConfigureAwait(false);
             else if (_erases) proposal = proposal with { Erases = services.Type.RecipientOf(id).ToString() };
             (work as PendingMessage)?.OnDecided();
             return proposal;
@@ -86,16 +86,16 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         }
     }
 
-    public bool TryDeferErase(Func<Task>? earlierErase)
+    public bool TryDeferErase(Func<Task>? eraseBeforeLevel7)
     {
         lock (_ending)
         {
-            if (!_hasEnded) (_erases, _earlierErase) = (true, earlierErase);
+            if (!_hasEnded) (_erases, _eraseBeforeLevel7) = (true, eraseBeforeLevel7);
             return !_hasEnded;
         }
     }
 
-    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), _earlierLives);
+    public string MakeKey() => work.KeyFor(services.Type.PersistenceIdOf(id), _erasesOfId);
 
     public EventHeaders ReadHeaders() => HeaderCodec.Decode(work.Headers);
 
@@ -157,9 +157,10 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
         lock (_ending) _hasEnded = true;
     }
 
-    // That erase is a command of its own. It outdates this decision, whose messages would be lost.
+    // Before level 7, the erase is a separate command. The journal then refuses this decision as outdated,
+    // so the decision's messages would be lost.
     private Task EraseBeforeLevel7Async(List<Step> steps) => !steps.Exists(step => step is SendStep)
-        ? _earlierErase!()
+        ? _eraseBeforeLevel7!()
         : throw new InvalidOperationException(
             "It erases its own aggregate and sends messages, which needs the journal's feature level 7. "
             + "Nothing is erased. Let the journal adopt that level.");

@@ -13,8 +13,8 @@ internal static class KeyLookup
         AggregateFailure.DoneWithoutAnswer,
         "A command with this key was stored before the aggregate took this id over, and has left no answer.");
 
-    // Without its fingerprint, another command with that key must not pass for a success. So this is a
-    // failure also for a command that has no answer.
+    // The erase has removed the fingerprint, so a retry looks like any other command with that key. Such a
+    // command has not run, so the call fails even if the command has no answer to return.
     private static readonly Failed DoneBeforeErase = new(
         AggregateFailure.DoneWithoutAnswer,
         "A command with this key was stored before the aggregate was erased, and this call has not run. If "

@@ -90,7 +90,7 @@ internal sealed class MessageRound(
             }
             else if (next is not null && outcomes.Of(next) is AfterErase ending)
             {
-                // The journal calls for the sender's next message once this one is gone.
+                // The sender's next message gets a notice of its own once this one is dropped or retried.
                 queue.Remove(next.Sender);
                 _runs.OnErased(next, ending);
             }
@@ -120,7 +120,8 @@ internal sealed class MessageRound(
         pending.Messages.TakeWhile((message, at) => message.SharesRound
             && (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false }));
 
-    // No limit has cut such a list, and a message that is stored after its read gets a notice of its own.
+    // One small message is below both limits of a read, so the sender had no other. A message that is stored
+    // after the read gets a notice of its own.
     private bool IsWhole(List<PendingMessage> list) =>
         list is [{ Stored.Message.Length: < Page.BytesMax / 2 }] && _countMaxOfEach > 1;
 

@@ -88,6 +88,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
         services.FailingMessages.Remove(message.Stored);
         if (ending is not AfterErase.Parked(var erases))
         {
+            // The count tells the journal that the recipient is erased, which makes a purge due.
             End(message, new(MessageAction.Drop, message.Stored) { Count = 1 });
             services.Metrics.OnMessage(failure: null);
             return;

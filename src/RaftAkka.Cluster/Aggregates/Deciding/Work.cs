@@ -54,7 +54,7 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
 internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, EngineServices services)
     : Work(first.Kind, first.Trace, services.Scheduler.Now)
 {
-    // An erase can overtake a run, whose command then runs again.
+    // If an erase overtakes a run, the command runs again. Its handler must then get the same key.
     private long? _erasesAtFirstRun;
 
     public override string Name => body.Name;
@@ -88,7 +88,7 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
         outcome.Encode(new OutcomeTail([.. Values.Fingerprint.SecondHash(Fingerprint)], CallerHashes)));
 
     // A call can begin again with a later expiry after its handler has run, so only the key's kind counts.
-    // Until its first counted erase, an id has the keys of release 0.8.0, so a retry may span an upgrade.
+    // Without an erase, the hash is that of release 0.8.0, so a retry gets the same key across an upgrade.
     public override string KeyFor(string persistenceId, long erases) => HashOf(persistenceId, fields =>
     {
         fields.Text(Key.Text).Number(Key.Expiry is null ? 0 : 1);
