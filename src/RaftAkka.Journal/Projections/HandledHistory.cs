@@ -17,11 +17,13 @@ internal sealed class HandledHistory
 {
     private const byte Listed = (byte)'h';
     private const byte SkippedUnlisted = (byte)'s';
+    private const byte Reminders = (byte)'r';
 
     private readonly IStateWriter _state;
     private readonly byte[] _key;
     private readonly OffsetSet _listed;
     private readonly OffsetSet _skipped;
+    private readonly ReplayedReminders _reminders;
 
     // For each slice, the offset up to which workers have listed nothing.
     private readonly long[] _unlisted = new long[Slices.Count];
@@ -35,6 +37,7 @@ internal sealed class HandledHistory
         _key = Keys.Handled(name);
         _listed = new OffsetSet(state, [.. _key, Listed]);
         _skipped = new OffsetSet(state, [.. _key, SkippedUnlisted]);
+        _reminders = new ReplayedReminders(state, [.. _key, Reminders]);
     }
 
     public static HandledHistory? Find(IStateWriter state, ReadOnlySpan<byte> name)
@@ -84,8 +87,12 @@ internal sealed class HandledHistory
         var (effects, at) = (new List<ProjectionEffect>(), 0);
         foreach (var handled in store.Handled)
         {
-            if (handled.Effects > 0 && !Contains(handled))
-                effects.AddRange(store.Effects.Skip(at).Take(handled.Effects));
+            if (handled.Effects == 0) continue;
+
+            var own = store.Effects.Skip(at).Take(handled.Effects);
+            var isNew = !Contains(handled);
+            if (isNew) _reminders.Add(own);
+            effects.AddRange(isNew ? own : _reminders.Filter(own));
             at += handled.Effects;
         }
 
@@ -97,6 +104,7 @@ internal sealed class HandledHistory
         if (store.Handled is { } listed)
         {
             _listed.Add(listed.Select(handled => handled.Offset));
+            _reminders.Store();
             return;
         }
 
@@ -113,6 +121,7 @@ internal sealed class HandledHistory
     public void OnReset(long replayEnd)
     {
         _replayEnd = replayEnd;
+        _reminders.Clear();
         Write();
     }
 
@@ -123,7 +132,8 @@ internal sealed class HandledHistory
         _listed.Add(moved.Where(_listed.Contains).Select(move));
         _skipped.Add(moved.Where(_skipped.Contains).Select(move));
         foreach (ref var offset in _unlisted.AsSpan()) offset = move(offset);
-        OnReset(move(_replayEnd));
+        _replayEnd = move(_replayEnd);
+        Write();
     }
 
     private static long Read(ReadOnlySpan<byte> stored, long[] unlisted)

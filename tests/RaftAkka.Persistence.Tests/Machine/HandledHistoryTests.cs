@@ -1,11 +1,13 @@
 using RaftAkka.Client;
 using RaftAkka.JournalTesting;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
@@ -148,6 +150,30 @@ public sealed class HandledHistoryTests : IDisposable
         Assert.Equal("1 1 1 1", await CopiesAsync());
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_handled_event_still_cancels_the_reminder_of_an_earlier_skipped_one(bool isOneBatch)
+    {
+        var dunning = ReminderStateTests.Due("invoices/1", "dun", _journal.Now);
+        var cancel = dunning with { Action = ReminderAction.Cancel };
+        _journal.Apply(new AdoptCatalog());
+        Edit((3, cancel));
+
+        await Client.ResetAsync("p");
+        if (isOneBatch) Edit((1, dunning), (3, cancel));
+        else Array.ForEach([(1L, dunning), (3L, cancel)], one => Edit(one));
+        Assert.Empty(await PendingAsync());
+
+        // The next replay has no new event, so it leaves a later reminder with that name alone.
+        _journal.Apply(ReminderStateTests.Change(dunning));
+        await Client.ResetAsync("p");
+        Edit((1, dunning), (3, cancel));
+        Assert.Single(await PendingAsync());
+        Assert.Empty(_journal.BrokenInvariants());
+
+        Task<List<StoredReminder>> PendingAsync() =>
+            ListAsync(_journal.Client.ListRemindersAsync([], long.MaxValue, default));
+    }
+
     [Fact]
     public async Task A_removed_projection_leaves_no_history()
     {
@@ -195,6 +221,17 @@ public sealed class HandledHistoryTests : IDisposable
         Assert.IsType<Done>(_journal.Apply(new StoreOffset(P, worker, 1, offsetOf(events[^1]), effects)
         {
             Handled = [.. events.Select(at => new HandledOffset(offsetOf(at), 1, at % 2 == 1 ? 300 : 736))],
+        }));
+    }
+
+    private void Edit(params (long Offset, ReminderEdit Edit)[] events)
+    {
+        _journal.Apply(new ClaimSlices(P, 0, Token: 1, Name("t")));
+        var effects = Array.ConvertAll(events, one =>
+            new EditReminders(Name("a"), ReminderEdit.Encode([one.Edit])) { Offset = one.Offset });
+        Assert.IsType<Done>(_journal.Apply(new StoreOffset(P, 0, 1, events[^1].Offset, effects)
+        {
+            Handled = [.. events.Select(one => new HandledOffset(one.Offset, 1, 300))],
         }));
     }
 
