@@ -30,6 +30,10 @@ const string Usage = """
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
+      worker-rate [EVENTS] [ROUNDS] [WORKERS]
+                                a new projection catches up (default: 1000000, 3, 1)
+      view-rates [EVENTS] [ROUNDS]
+                                a view's rebuild, and five kinds of queries (default: 1000000, 3)
       views [EVENTS]            a view's build, delay and pages, beside EF Core alone (default: 50000)
       view-build [EVENTS] [PAIRS]
                                 the manual's view in batches, and event by event (default: 100000, 5)
@@ -89,6 +93,14 @@ switch (args)
         return await SizeRun.RunAsync(size, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");
     case ["projection", ..] when args.Length <= 2 && Number(1, 20) is > 0 and var duration:
         return await ProjectionRun.RunAsync(TimeSpan.FromSeconds(duration));
+    case ["worker-rate", ..] when args.Length <= 4 && (Number(1, 1_000_000), Number(2, 3), Number(3, 1))
+        is ( > 0 and var events, > 0 and var rounds, > 0 and var workers):
+        await WorkerRateRun.RunAsync(events, rounds, workers);
+        return 0;
+    case ["view-rates", ..] when args.Length <= 3
+        && (Number(1, 1_000_000), Number(2, 3)) is ( >= 100 and var events, > 0 and var rounds):
+        await new ViewRateRun(events, rounds).RunAsync();
+        return 0;
     case ["views", ..] when args.Length <= 2 && Number(1, 50_000) is >= 5 and var events:
         return await ViewRun.RunAsync(events, measuresMemory: false);
     case ["view-build", ..] when args.Length <= 3
