@@ -8,7 +8,8 @@ internal static class OverloadRun
 {
     public const int ManyIds = 10_000;
 
-    public static async Task<int> RunAsync(Func<OverloadParts, Task<string[]>> part, bool awaits = false)
+    public static async Task<int> RunAsync(
+        Func<OverloadParts, Task<string[]>> part, bool awaits = false, params string[] adds)
     {
         var folder = Directory.CreateTempSubdirectory("raftakka-overload-").FullName;
         Console.WriteLine($"the copies' logs stay in {folder}");
@@ -20,7 +21,7 @@ internal static class OverloadRun
         var violations = new List<string>();
         try
         {
-            var before = await cluster.StartAsync(awaits);
+            var before = await cluster.StartAsync(awaits, adds);
             violations.AddRange(await part(new OverloadParts(cluster.Servers)));
             if (awaits) Console.WriteLine(cluster.CountRuns());
             violations.AddRange(await cluster.LossesSinceAsync(before));

@@ -63,6 +63,8 @@ switch (args)
         return await StopRun.UpgradeAsync();
     case ["stops", ..] when args.Length <= 2 && Number(1, 20) is > 0 and var count:
         return await StopRun.RunAsync(count);
+    case ["overload", "queries"]:
+        return await OverloadRun.RunAsync(parts => parts.QueryAsync(), adds: "view");
     case ["overload", "ids", ..] when args.Length <= 3 && Number(2, 1_000_000) is > 0 and var count:
         return await OverloadRun.RunAsync(parts => parts.PassIdsAsync(count));
     case ["messages", "behind", _, .. var words] when Number(2, 0) is > 0 and var count

@@ -48,6 +48,7 @@ internal static class CampaignVerbs
                                     its aggregates with heaps of 256 MiB, at three times their capacity, over
                                     10,000 ids, at one, or with a handler that awaits (default: 60 s)
           overload ids [COUNT]      commands and queries to so many different ids (default: a million each)
+          overload queries          a burst of slow queries at the view of one copy
           messages behind COUNT [slow|failing one|many]
                                     the delays of other ids behind so many messages, to one recipient or to
                                     as many (default: all four cases)

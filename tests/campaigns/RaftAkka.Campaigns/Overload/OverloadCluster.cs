@@ -32,11 +32,12 @@ internal sealed class OverloadCluster : IDisposable
     public IPEndPoint[] Servers => [.. _setup.Hosts.Select(host => IPEndPoint.Parse(host.Http))];
 
     /// <param name="awaits">Whether the handler of the tickets awaits.</param>
-    public async Task<ClusterShape> StartAsync(bool awaits)
+    /// <param name="adds">The further parts of the service.</param>
+    public async Task<ClusterShape> StartAsync(bool awaits, params string[] adds)
     {
         var part = awaits ? "awaiting-tickets" : CounterCampaign.AggregatesPart;
         for (var copy = 0; copy < DeploySetup.Servers; copy++)
-            _copies.Start(copy, CounterCampaign.Release, part);
+            _copies.Start(copy, CounterCampaign.Release, [part, .. adds]);
         await using var balancer =
             new ReadinessBalancer([.. _setup.Hosts.Select(host => host.Http)], _setup.PollInterval);
         await Within.Eventually(

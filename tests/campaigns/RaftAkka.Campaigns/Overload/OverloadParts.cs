@@ -53,6 +53,9 @@ internal sealed class OverloadParts(IPEndPoint[] servers)
         .. await PassAsync("queries", count, number => new(count + number, Key: null)),
     ];
 
+    /// <summary>Floods the view of the last copy, which the service must have.</summary>
+    public Task<string[]> QueryAsync() => new QueryBurst(servers[^1]).RunAsync();
+
     private static void Say(string text) => Console.WriteLine($"{DeployClock.Show(DeployClock.Now)} {text}");
 
     // How long .NET compiles depends on the machine, so this repeats until the rate has stopped rising.

@@ -55,6 +55,23 @@ internal sealed class Additions(string[] kinds)
         return kinds.Length;
     }
 
+    /// <summary>A query of the view that computes for as long as a scan of so many rows.</summary>
+    public static async Task<IResult> CountAsync(int rows, DepositList list, CancellationToken token)
+    {
+        try
+        {
+            return Results.Ok(await list.Database.SqlQuery<int>(
+                $"""
+                WITH RECURSIVE n(Value) AS (SELECT 1 UNION ALL SELECT Value + 1 FROM n WHERE Value < {rows})
+                SELECT Value FROM n
+                """).CountAsync(token));
+        }
+        catch (ViewUnavailableException)
+        {
+            return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
+        }
+    }
+
     private static Task<int> LocateAsync(IActorRef part) => part.Ask<int>(new Locate("any"), Timeout);
 
     private struct AddedRegion;

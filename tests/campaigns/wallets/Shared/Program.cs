@@ -73,6 +73,7 @@ app.MapGet("/members", (ActorSystem system) => Akka.Cluster.Cluster.Get(system).
     .Where(member => member.Status == Akka.Cluster.MemberStatus.Up)
     .Select(member => $"{member.UniqueAddress}"));
 app.MapGet("/additions", (HttpRequest request) => additions.UseAsync(request.HttpContext.RequestServices));
+if (adds.Contains("view")) app.MapGet("/additions/count/{rows}", Additions.CountAsync);
 app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
     AskAsync<Receipt>(wallets, deposit));
 app.MapGet("/wallets/{id}/process", (string id, IRequiredActor<Wallet> wallets) =>
