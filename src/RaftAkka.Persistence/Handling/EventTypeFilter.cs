@@ -125,8 +125,8 @@ internal sealed class EventTypeFilter(
 
         log.Warning(
             LogId.EventClassMissing,
-            "A projection or a view passes over the events of the class {0}, which this process lacks. "
-            + "A projection waits instead if another release has listed the class.",
+            "This process lacks the class {0}. A view passes over its events. So does a projection, unless "
+            + "another release has listed the class.",
             ProjectionText.Line(stored.Name, bytesMax: 400));
         Remember(stored, isWanted: false);
         return null;

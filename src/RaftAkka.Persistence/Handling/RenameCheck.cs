@@ -41,6 +41,6 @@ internal sealed class RenameCheck(DeclaredReader reader, JournalClient journal, 
         $"{reader.Key} repeats {old}",
         $"The new {reader.Key} has the handler {reader.Handler} of the projection '{old}', so it would "
         + $"handle all events again, and repeat their effects. Keep the name '{old}': its tag and its event "
-        + "types may change. To begin anew, stop the old one everywhere, and run "
+        + "types may change. To begin anew and repeat all effects, stop the old one everywhere, and run "
         + $"'raftakka-journal projections remove {old}'.");
 }

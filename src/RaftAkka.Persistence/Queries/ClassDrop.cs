@@ -1,6 +1,7 @@
 using RaftAkka.Hosting.Health;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Queries;
@@ -8,7 +9,7 @@ namespace RaftAkka.Persistence.Queries;
 /// <summary>Drops a class from the lists of a projection.</summary>
 internal static class ClassDrop
 {
-    /// <exception cref="ArgumentException">No release has listed the class.</exception>
+    /// <exception cref="ArgumentException">No release lists the class, or all do.</exception>
     public static async Task DropClassAsync(
         this JournalClient journal, ProjectionStatus status, string stored, CancellationToken token)
     {
@@ -20,19 +21,33 @@ internal static class ClassDrop
         List<ReaderEntry> lists = catalog is null
             ? []
             : [.. ReaderEntry.ListsOf(catalog, Kind, name).Select(one => one.As<ReaderEntry>())];
-        var known = lists.SelectMany(list => list.Classes).Distinct().Order(StringComparer.Ordinal).ToList();
+        var disputed = lists.SelectMany(list => list.Classes).Distinct().Order(StringComparer.Ordinal)
+            .Where(one => !lists.TrueForAll(list => list.Classes.Contains(one))).ToList();
 
         // A release without event types lists no names, so only a waiting worker can confirm one.
-        var isAwaited = lists.Exists(list => list.Listed is [])
-            && status.Failures.Any(text => text.Contains($"\"{stored}\"", StringComparison.Ordinal));
-        if (!known.Contains(stored) && !isAwaited)
+        if (!disputed.Contains(stored)
+            && !status.Failures.Any(text => text.Contains($"\"{stored}\"", StringComparison.Ordinal)))
             throw new ArgumentException(
-                $"No release has listed the class \"{MessageText.Line(stored)}\" for the projection "
-                + $"'{name}'. Nothing was dropped. The journal has these classes: "
-                + $"{string.Join(", ", known.Select(one => $"\"{one}\"").DefaultIfEmpty("none"))}.");
+                $"The projection '{name}' cannot wait for the class \"{MessageText.Line(stored)}\", because "
+                + "no release or every release lists it. Nothing was dropped. Only some releases list these "
+                + "names: "
+                + $"{string.Join(", ", disputed.Select(one => $"\"{one}\"").DefaultIfEmpty("none"))}.");
 
         var code = ReaderEntry.Skipping(ReaderEntry.KeyOf(Kind, name), stored).Code;
         await journal.TryChangeCatalogAsync(revision: null, [Conflict.AcceptanceOf(code)], token)
             .ConfigureAwait(false);
+        await WakeAsync(journal, ProjectionClient.KeyOf(name), token).ConfigureAwait(false);
+    }
+
+    // The end of its claim ends a worker's back-off, and takes its advice out of the status.
+    private static async Task WakeAsync(JournalClient journal, byte[] name, CancellationToken token)
+    {
+        if (await journal.QueryAsync(new ReadProgress(name), token).ConfigureAwait(false)
+            is not { Record: { IsPaused: false } record })
+            return;
+
+        foreach (var (worker, _) in record.Owners.Index().Where(one => !one.Item.Failure.IsEmpty))
+            await journal.ExecuteAsync(new ClaimSlices(name, worker, Token: 0, record.Tag), token)
+                .ConfigureAwait(false);
     }
 }

@@ -234,7 +234,7 @@ public class ProjectionClient
     /// <param name="name">The projection's name.</param>
     /// <param name="eventClass">The stored name, as the status and the health check give it.</param>
     /// <param name="cancellationToken">Ends the call unless it was sent.</param>
-    /// <exception cref="ArgumentException">No release has listed the class.</exception>
+    /// <exception cref="ArgumentException">No release lists the class, or all do.</exception>
     public async Task DropClassAsync(
         string name, string eventClass, CancellationToken cancellationToken = default)
     {

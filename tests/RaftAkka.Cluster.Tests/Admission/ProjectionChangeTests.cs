@@ -97,6 +97,38 @@ public sealed class ProjectionChangeTests : ReleaseTest
         await RunAsync(mending, async instance => Assert.Equal(1, (await TotalsAsync(instance))["b"]));
     }
 
+    [Fact]
+    public async Task A_drop_ends_the_wait_at_once_and_is_refused_for_a_class_that_all_list()
+    {
+        var next = With(Plain, "sums", sums => sums.EventTypes = [typeof(Filled), typeof(ToppedUp)]);
+        await RunAsync(With(Plain, "sums", Patient) with { Lacks = typeof(ToppedUp) });
+        await RunAsync(next, async instance =>
+        {
+            await RaftProjections.Get(instance.System).PauseAsync("sums", Patience.Limit);
+            await Tills.StoreAsync(instance.System, "a", new ToppedUp());
+            await Tills.StoreAsync(instance.System, "b", new Filled());
+        });
+
+        await RunAsync(With(Plain, "sums", Patient) with { Lacks = typeof(ToppedUp) }, async instance =>
+        {
+            var projections = RaftProjections.Get(instance.System);
+            await projections.ResumeAsync("sums");
+            await Within.Eventually(
+                "it waits", () => projections.GetStatusAsync("sums"), status => status.Failures.Count > 0);
+
+            await Assert.ThrowsAsync<ArgumentException>(() => projections.DropClassAsync("sums", "Filled"));
+            await projections.DropClassAsync("sums", "ToppedUp");
+
+            Assert.Equal([new("b", 1)], await TotalsAsync(instance));
+        });
+
+        static void Patient(ProjectionOptions sums)
+        {
+            sums.EventTypes = [typeof(Filled)];
+            sums.MinBackoff = sums.MaxBackoff = TimeSpan.FromHours(1);
+        }
+    }
+
     private static Release With(Release release, string name, Action<ProjectionOptions>? configure = null) =>
         release with { Configure = release.Configure + (akka => akka.WithProjection<Sums>(name, configure)) };
 

@@ -47,9 +47,13 @@ public sealed class ProjectionVerbsTests
         await tool.FailsAsync(1, "beyond the journal's end", "projections", "reset", "sales", "--after", "3");
         Assert.EndsWith("is reset.", await LineAsync("reset", "sales", "--repeat-effects"));
         await tool.FailsAsync(2, "invalid --after", "projections", "reset", "sales", "--after", "soon");
-        await tool.FailsAsync(1, "No release has listed", "projections", "drop-class", "sales", "Fee");
+        await tool.FailsAsync(1, "cannot wait for", "projections", "drop-class", "sales", "Fee");
         var entry = new ReaderEntry("shop", Listed: [new(1, "Fee")], Converted: []);
-        CatalogEntry[] list = [CatalogValues.EntryOf("reader/projection/sales/0", entry)];
+        CatalogEntry[] list =
+        [
+            CatalogValues.EntryOf("reader/projection/sales/0", entry),
+            CatalogValues.EntryOf("reader/projection/sales/1", entry with { Listed = [new(1, "Paid")] }),
+        ];
         await application.Client.ExecuteAsync(new ChangeCatalog(CatalogEntry.Encode(list)).Encode());
         Assert.EndsWith("no longer waits for the class Fee.", await LineAsync("drop-class", "sales", "Fee"));
         await LineAsync("remove", "sales");
