@@ -1,6 +1,5 @@
 using RaftAkka.Backups;
 using RaftAkka.KeyValue;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests.Restoring;
 

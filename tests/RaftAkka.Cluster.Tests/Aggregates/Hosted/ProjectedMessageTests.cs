@@ -9,7 +9,6 @@ using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Headers;
