@@ -39,6 +39,9 @@ internal static class EraseVerbs
             {
                 var id = run.Line.GetRequiredValue(argument);
                 var name = ClientVerb.Name(id);
+
+                // Even the erase of an unknown id can leave a mark, for a projection that is behind.
+                var wasErased = (await run.Journal.GapsAsync(run.Stop, name)).ErasedAt > 0;
                 var first = await EraseAsync(run, name, new EraseOptions
                 {
                     Named = run.Line.GetValue(recipient) is { } text ? RecipientOf(run, text) : null,
@@ -47,7 +50,7 @@ internal static class EraseVerbs
                     // No message arrives while the application is stopped.
                     Timeout = run.IsOffline ? default : ((IOrderingClient)run.Raft).Timeout,
                 });
-                if (first is null && (await run.Journal.GapsAsync(run.Stop, name)).ErasedAt == 0)
+                if (first is not ({ HasRemovedId: true } or { Dropped: > 0 }) && !wasErased)
                     throw ToolException.Failed($"The journal has no id '{id}'.");
 
                 if (first is { Dropped: > 0 and var count })

@@ -1,6 +1,7 @@
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Wire;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
@@ -30,6 +31,23 @@ public sealed class EraseVerbTests : Copying.Moving
         Assert.Equal(
             ["The id 'user-42' was erased before. Any later messages to it stay: see 'messages list'."],
             await tool.LinesAsync("erase", "user-42"));
+    }
+
+    [Fact]
+    public async Task A_mistyped_id_fails_while_a_projection_has_yet_to_hear_of_another_erase()
+    {
+        await using (var application = Raft())
+        {
+            await application.WriteAsync("customer-7", "profile");
+            var sales = new RegisterProjection(DirectJournal.Name("sales"), default, Workers: 1);
+            await application.Client.ExecuteAsync(new AdoptCatalog().Encode());
+            await application.Client.ExecuteAsync(sales.Encode());
+        }
+
+        var tool = JournalTool.Patient("--data", Folder["raft"]);
+        await tool.LinesAsync("erase", "customer-7");
+
+        await tool.FailsAsync(1, "has no id 'custmer-8'", "erase", "custmer-8");
     }
 
     [Fact]
