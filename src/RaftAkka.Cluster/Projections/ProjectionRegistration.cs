@@ -69,7 +69,8 @@ internal sealed class ProjectionRegistration(ProjectionPlan plan)
 
         var back = new Conflict(
             $"projection '{plan.Name}' returns to the tag {plan.Options.Tag}",
-            $"{facts} A later release has changed the tag, and the projection continues when that one runs.");
+            $"{facts} Another release has replaced this node's tag, and the projection continues when that "
+                + "one runs. If this node's release is the one to stay, accept the change.");
         var retiredAt = catalog.Find(EntryOf(plan.Options.Tag).Name)?.Revision ?? 0;
         var removedAt = ReaderEntry.RemovedAt(catalog, EventConsumer.Projection, plan.Name);
         if (retiredAt > Math.Max(back.AcceptedAt(catalog) ?? 0, removedAt))
