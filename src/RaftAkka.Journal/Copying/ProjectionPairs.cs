@@ -11,18 +11,31 @@ namespace RaftAkka.Persistence.Copying;
 internal static class ProjectionPairs
 {
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
-    /// <exception cref="InvalidDataException">The copy would have events of an erased id.</exception>
+    /// <remarks>An erased event has an empty value, for <see cref="RefuseErased"/>.</remarks>
     public static PairPage Read(ExportProjections query, IStateReader view, Packer items)
     {
         var after = query.After.Span;
         using var pairs = view.Scan(after is [(byte)'P', ..] ? [.. after, 0] : "P"u8, "Q"u8);
         while (items.Length < Page.BytesMax && pairs.MoveNext())
         {
-            if (ProjectionFeed.Owns(pairs.Key)) RefuseIfErased(pairs.Key, pairs.Value, view);
-            items.Bytes(pairs.Key).Bytes(pairs.Value);
+            var isErased = ProjectionFeed.Owns(pairs.Key) && IsErased(pairs.Key, pairs.Value, view);
+            items.Bytes(pairs.Key).Bytes(isErased ? [] : pairs.Value);
         }
 
         return new PairPage(items.WrittenMemory);
+    }
+
+    /// <exception cref="InvalidOperationException">The page withholds an erased event.</exception>
+    public static PairPage RefuseErased(PairPage page)
+    {
+        var (key, _) = page.ReadPairs().Find(pair => ProjectionFeed.Owns(pair.Key) && pair.Value is []);
+        if (key is null) return page;
+
+        var name = Encoding.UTF8.GetString(ViewKeys.Split(key).Name);
+        throw new InvalidOperationException(
+            $"The projection '{name}' has yet to handle erased events, which no export may have. Let an "
+            + $"instance run it, after 'raftakka-journal projections resume {name}' if it is paused, and "
+            + $"export again. If it is gone for good, run 'raftakka-journal projections remove {name}'.");
     }
 
     /// <summary>Servers below feature level 7 take no such page.</summary>
@@ -44,17 +57,9 @@ internal static class ProjectionPairs
                 throw new InvalidDataException("a key is not of a projection");
     }
 
-    private static void RefuseIfErased(ReadOnlySpan<byte> key, ReadOnlySpan<byte> record, IStateReader view)
-    {
-        if (EventFields.OfRecord(record, out var id).IsNotice
-            || (IdRecord.Find(view, id) is not null && EraseMarks.OffsetOf(view, id) < Keys.Position(key)))
-            return;
-
-        var name = Encoding.UTF8.GetString(ViewKeys.Split(key).Name);
-        throw new InvalidDataException(
-            $"the projection '{name}' has yet to handle erased events, which no export may have: let it "
-            + $"catch up, or if it is gone for good, run 'raftakka-journal projections remove {name}'");
-    }
+    private static bool IsErased(ReadOnlySpan<byte> key, ReadOnlySpan<byte> record, IStateReader view) =>
+        !EventFields.OfRecord(record, out var id).IsNotice
+        && (IdRecord.Find(view, id) is null || EraseMarks.OffsetOf(view, id) >= Keys.Position(key));
 
     private static void CheckItem(byte[] key, byte[] value)
     {

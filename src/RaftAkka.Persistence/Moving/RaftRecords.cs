@@ -273,7 +273,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     }
 
     private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>
-        Wait(client.QueryAsync(new ExportProjections(key), default)).ReadPairs();
+        ProjectionPairs.RefuseErased(Wait(client.QueryAsync(new ExportProjections(key), default)))
+            .ReadPairs();
 
     private List<(byte[] Key, byte[] Value)> MarksAfter(byte[] hash) =>
         Wait(client.QueryIfKnownAsync(new ExportMarks(hash), default))?.ReadPairs() ?? [];

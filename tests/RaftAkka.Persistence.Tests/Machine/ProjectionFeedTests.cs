@@ -6,6 +6,7 @@ using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Purging;
 using RaftAkka.Persistence.Queries;
@@ -303,8 +304,8 @@ public sealed class ProjectionFeedTests : IDisposable
         _journal.Machine.Apply(new CommittedCommand { LossTime = Resumed, Body = loss.Encode() });
 
         Assert.Equal(["zoe 1", "ann 3", "zoe 0", "zoe 1"], await FeedAsync());
-        await Assert.ThrowsAsync<InvalidDataException>(
-            () => _journal.Client.QueryAsync(new ExportProjections(default), default));
+        var page = await _journal.Client.QueryAsync(new ExportProjections(default), default);
+        Assert.Throws<InvalidOperationException>(() => ProjectionPairs.RefuseErased(page));
         Store(Resumed + 5);
         Assert.Empty(await HoldersAsync());
     }
@@ -331,8 +332,12 @@ public sealed class ProjectionFeedTests : IDisposable
         Write("ann", 1);
         _journal.Apply(new DeleteEvents(Name("ann"), 1));
         await EraseAsync();
-        var refusal = await Assert.ThrowsAsync<InvalidDataException>(ExportAsync);
-        Assert.Contains("'p' has yet to handle erased events", refusal.Message, StringComparison.Ordinal);
+        var records = new RaftRecords(_journal.Client).Export();
+        var refusal = Assert.Throws<InvalidOperationException>(records.ToList).Message;
+        Assert.StartsWith("The projection 'p' has yet to handle erased", refusal, StringComparison.Ordinal);
+        Assert.Contains("resume p'", refusal, StringComparison.Ordinal);
+        var withheld = (await ExportAsync()).ReadPairs().First(pair => ProjectionFeed.Owns(pair.Key));
+        Assert.Empty(withheld.Value);
         Store(offset: 1);
 
         using var copy = new DirectJournal();
