@@ -61,5 +61,6 @@ internal static class MessageHolders
     private static string Explain(StoredReminder message) =>
         $"A {(message.Status is { IsParked: true } ? "parked" : "pending")} message is from or to an erased "
         + $"id. `{MessageAdvice.Command("messages retry", message)}` runs it, unless its class is paused. "
+        + "If its recipient is erased, that may store data under that id again. "
         + $"`{MessageAdvice.Command("messages drop", message)}` removes it, which loses its effect for good.";
 }

@@ -85,6 +85,7 @@ public sealed class AutomaticPurgeTests : IDisposable
 
         Assert.Contains(
             $"messages drop users/{Secret} '{late.Key}'", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("store data under that id again", failed.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("users/ann", failed.Message, StringComparison.Ordinal);
         await AwaitHealthAsync(copy.Application.Client, isOverdue: true);
 
