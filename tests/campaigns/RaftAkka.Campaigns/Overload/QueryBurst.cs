@@ -7,6 +7,7 @@ namespace RaftAkka.Campaigns.Overload;
 internal sealed class QueryBurst(IPEndPoint server)
 {
     private const int Rows = 1_000_000;
+    private const int Probes = 20;
 
     // Longer than the cluster takes to evict a member that has stopped answering.
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(45);
@@ -17,10 +18,15 @@ internal sealed class QueryBurst(IPEndPoint server)
     public async Task<string[]> RunAsync()
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        await http.GetStringAsync(_query);
-        var clock = Stopwatch.StartNew();
-        await http.GetStringAsync(_query);
-        var each = clock.Elapsed;
+
+        // A copy that has just started is slow, which would make the burst too small.
+        var each = TimeSpan.MaxValue;
+        for (var probe = 0; probe < Probes; probe++)
+        {
+            var clock = Stopwatch.StartNew();
+            await http.GetStringAsync(_query);
+            if (clock.Elapsed < each) each = clock.Elapsed;
+        }
 
         using var end = new CancellationTokenSource(Length);
         var count = (int)(Length * Environment.ProcessorCount / each);
