@@ -4,6 +4,7 @@ using Akka.Persistence.Query;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Tests.Projections;
 using RaftAkka.Persistence.Mending;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -97,7 +98,10 @@ public sealed class GeneratedFilterTests : IAsyncLifetime, IDisposable
         Instance stays, Release left, Dictionary<string, object> events, string moment)
     {
         var projections = stays.Application.Projections;
-        Assert.Equal(0, (await projections.WaitForEndAsync(Name, Patience.Limit)).Skipped);
+        var end = await Within.Eventually(
+            "the projection is at its end", () => DropAdvisedClassAsync(stays),
+            status => status.Offset == status.LastOffset);
+        Assert.Equal(0, end.Skipped);
         foreach (var (id, stored) in events)
         {
             var isDue = stays.Release.Lists(stored)
@@ -108,6 +112,17 @@ public sealed class GeneratedFilterTests : IAsyncLifetime, IDisposable
                 count >= (isDue ? 1 : 0) && count <= (isAllowed ? 1 : 0),
                 $"{moment}: {stored} has counted {count} times at {stays.Release}, after {left}.");
         }
+    }
+
+    // The release that stays waits at the classes that only others list, until an operator drops them.
+    private static async Task<ProjectionStatus> DropAdvisedClassAsync(Instance stays)
+    {
+        var projections = stays.Application.Projections;
+        var status = await projections.GetStatusAsync(Name);
+        foreach (var type in Classes.Where(type => !stays.Release.Lists(type)))
+            if (status.Failures.Any(text => text.Contains($"\"{type.Name}\"", StringComparison.Ordinal)))
+                await projections.DropClassAsync(Name, type.Name);
+        return status;
     }
 
     // Each event has an id of its own, so that no actor has to read another release's.
@@ -147,8 +162,9 @@ public sealed class GeneratedFilterTests : IAsyncLifetime, IDisposable
     /// <param name="Filter">The projection's event types; none for all.</param>
     private sealed record Release(Schema Schema, Type[] Filter)
     {
-        public bool Lists(object value) =>
-            Schema.Has(value.GetType()) && (Filter is [] || Filter.Contains(value.GetType()));
+        public bool Lists(object value) => Lists(value.GetType());
+
+        public bool Lists(Type type) => Schema.Has(type) && (Filter is [] || Filter.Contains(type));
 
         public bool Handles(object stored) => Schema.Read([stored]).Any(Lists);
 
