@@ -19,7 +19,7 @@ internal sealed class ClientParts
         Batches = new OpenBatches(context, calls, backoff);
         Readers = new Readers(context, calls, Batches, Session, Error);
         Local = new LocalReader(context, Session, frame.Watch);
-        Polls = new OpenPolls(context, Readers, Local);
+        Polls = new OpenPolls(context, Readers, Local, Timer);
         Results = new CallResults(context, KnownServers, calls, Batches, Session, backoff, Error);
         Expiry = new CallExpiry(context, calls, Batches, Error);
     }

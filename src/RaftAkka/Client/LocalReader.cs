@@ -14,6 +14,11 @@ internal sealed class LocalReader(ClientContext context, CommandSession session,
     /// <summary>The server; null if there is none, or if it has just refused a poll.</summary>
     public Connection? Ready => _server?.AvoidedUntil <= context.Now ? _server : null;
 
+    /// <summary>When it next needs a keep-alive or a connection.</summary>
+    public TimeSpan NextDue => _server?.IdleFrom ?? (Address is null ? TimeSpan.MaxValue : context.Now);
+
+    private string? Address => context.Map.Addresses.FirstOrDefault(context.Servers.IsLocal);
+
     public bool Is(IActorRef actor) => _server?.Session.Equals(actor) == true;
 
     public void OnConnected(Connection server)
@@ -33,7 +38,6 @@ internal sealed class LocalReader(ClientContext context, CommandSession session,
 
     public void ConnectIfMissing()
     {
-        if (_server is null && context.Map.Addresses.FirstOrDefault(context.Servers.IsLocal) is { } address)
-            context.Connect(address);
+        if (_server is null && Address is { } address) context.Connect(address);
     }
 }

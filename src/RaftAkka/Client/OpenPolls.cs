@@ -11,9 +11,9 @@ namespace RaftAkka.Client;
 /// The client's long polls. One server at a time keeps each of them until it has something new. A poll has no deadline: if its
 /// server fails or refuses it, it is sent again, perhaps to another one.
 /// </summary>
-internal sealed class OpenPolls(ClientContext context, Readers readers, LocalReader local)
+internal sealed class OpenPolls(ClientContext context, Readers readers, LocalReader local, WakeTimer timer)
 {
-    /// <summary>How often the client looks for polls to send again.</summary>
+    /// <summary>How often the client looks for polls to send again, unless all of them just wait.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
     // A busy server has as many polls as it can keep, and makes room within seconds. One without a leader finds another soon, of
@@ -61,6 +61,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
     public void OnLocalStopped(IActorRef session)
     {
         local.OnStopped();
+        timer.WakeBy(context.Now + CheckInterval);
         Recall(poll => poll.At.Session.Equals(session));
     }
 
@@ -89,6 +90,19 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         foreach (var poll in _sent.Values.Where(IsOverdue)) readers.OnSilent(poll.At.Server);
         Recall(poll => IsOverdue(poll) || (_leader is not null && !IsKept(poll)));
         Retry(due => due <= context.Now);
+    }
+
+    /// <summary>When <see cref="OnTick"/> can next have work. Call it only while there are polls.</summary>
+    public TimeSpan NextTick()
+    {
+        var soonest = context.Now + CheckInterval;
+
+        // The ticks also keep the connections to the other readers, and find those that are silent.
+        if (_sent.Count < Count || readers.AnswerAllQueries) return soonest;
+
+        var due = local.NextDue;
+        foreach (var poll in _sent.Values) due = WakeTimer.Earlier(due, IsKept(poll) ? poll.Due : soonest);
+        return due > soonest ? due : soonest;
     }
 
     /// <summary>Finds the poll that an answer is for, which is then no longer open; none for a duplicate.</summary>
@@ -121,6 +135,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
                 break;
             default:
                 _refused.Add((poll.Call, context.Now + RetryDelay));
+                timer.WakeBy(context.Now + CheckInterval);
                 break;
         }
 

@@ -172,9 +172,14 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         if (leader.KeepAliveDeadline is { } deadline)
             due = WakeTimer.Earlier(due, leader.IsBusy ? Context.Now + OpenPolls.CheckInterval : deadline);
         if (Parts.Calls.Count > 0) due = WakeTimer.Earlier(due, Context.Now + DeadlineWheel.Tick);
-        if (Parts.Polls.Count > 0) due = WakeTimer.Earlier(due, Context.Now + OpenPolls.CheckInterval);
+        else if (Parts.Polls.Count > 0) due = WakeTimer.Earlier(due, NextTickOfPolls());
         Parts.Timer.WakeBy(due);
     }
+
+    // A request can outlast its calls, and its timeout still shows that a server is silent.
+    private TimeSpan NextTickOfPolls() => Requests.Any() || Parts.Batches.ToReaders.Count > 0
+        ? Context.Now + OpenPolls.CheckInterval
+        : Parts.Polls.NextTick();
 
     private void Leave(string why) => Parts.Frame.Enter(new Searching(Parts, leader, why));
 }

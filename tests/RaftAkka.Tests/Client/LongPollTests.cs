@@ -2,6 +2,7 @@ using Akka.Remote;
 using RaftAkka.Client;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Settings;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Client;
 
@@ -65,6 +66,73 @@ public sealed class LongPollTests : ClientTest
         Expect(N1);
         Pass(OpenPolls.CheckInterval);
         N3.ExpectConnect();
+    }
+
+    [Fact]
+    public void A_poll_that_only_waits_does_not_wake_the_client()
+    {
+        StartClientBeside(N3);
+        Poll("p");
+        Pass(Seconds(1));
+        var before = ((ManualScheduler)Sys.Scheduler).TimersSet;
+
+        Pass(Seconds(3));
+
+        Assert.Equal(before, ((ManualScheduler)Sys.Scheduler).TimersSet);
+    }
+
+    [Fact]
+    public void A_client_that_has_slept_looks_for_the_restarted_server_in_its_process_as_soon()
+    {
+        StartClientBeside(N3);
+        Poll("p");
+        Pass(Seconds(1));
+        AllIgnoreQuestions();
+
+        Sys.Stop(N3.Session.Ref);
+
+        Every(OpenPolls.CheckInterval, 3, () => N3.ExpectConnect());
+    }
+
+    [Fact]
+    public void A_client_that_has_slept_sends_a_refused_poll_again_after_a_second()
+    {
+        StartClientWithLeader();
+        Poll("p");
+        var sent = Expect(N1);
+        Pass(Seconds(1));
+
+        N1.Refuses(sent, RefusalReason.Busy);
+        Pass(Seconds(1) + OpenPolls.CheckInterval);
+
+        Expect(N1);
+    }
+
+    [Fact]
+    public void A_client_that_has_slept_sends_an_unanswered_poll_again_on_time()
+    {
+        StartClientWithLeader();
+        Poll("p");
+        Expect(N1);
+        var due = ILongPolling.TimeMax + Settings.ServerTimeout;
+
+        Every(due / 50, 50, () => N1.Says(new KeepAliveReply(View(term: 1, leader: N1))));
+        Pass(OpenPolls.CheckInterval);
+
+        Expect(N1);
+    }
+
+    [Fact]
+    public void A_client_that_sleeps_keeps_its_place_at_the_server_in_its_process()
+    {
+        StartClientBeside(N3);
+        Pass(Seconds(1));
+        Poll("p");
+        Expect(N3);
+
+        Every(Settings.KeepAliveInterval / 50, 52, () => N1.Says(new KeepAliveReply(View(1, leader: N1))));
+
+        Assert.Contains(N3.Heard(), message => message is KeepAlive);
     }
 
     [Fact]

@@ -21,6 +21,9 @@ internal sealed class ManualScheduler(Config config, ILoggingAdapter log) : Virt
     /// <summary>How much time passes during a clock read, as if the thread were preempted; null for none.</summary>
     public Func<TimeSpan>? TimePerClockRead { get; set; }
 
+    /// <summary>How many timers have been set.</summary>
+    public long TimersSet => _order;
+
     public override TimeSpan HighResMonotonicClock => _now;
 
     protected override DateTimeOffset TimeNow => DateTimeOffset.UnixEpoch + _now;

@@ -83,7 +83,9 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     public bool IsSilent => KeepAliveDeadline <= context.Now && !IsBusy;
 
     /// <summary>Whether the client has sent nothing to the server for a keep-alive interval.</summary>
-    public bool IsIdle => context.Now - _lastSent >= context.Settings.KeepAliveInterval;
+    public bool IsIdle => context.Now >= IdleFrom;
+
+    public TimeSpan IdleFrom => _lastSent + context.Settings.KeepAliveInterval;
 
     /// <summary>Whether the server has accepted the client recently. It then reports a new leader without being asked.</summary>
     public bool IsFresh => context.Now - _accepted < context.Settings.ServerTimeout;
