@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Peers;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Roles;
 
 namespace RaftAkka.Server.Handlers;
@@ -17,7 +18,7 @@ internal sealed class MembershipHandler(RoleContext context) : IMessageHandler
         {
             case InitCluster:
                 // Without an answer, the client repeats it.
-                if (context.Applicant.HasBegun) Sender.Tell(context.Starter.OnInit());
+                if (context.Applicant.HasBegun) OnInit(role);
                 return true;
             case PeerUnreachable lost:
                 context.Bootstrap.OnUnreachable(lost);
@@ -34,6 +35,16 @@ internal sealed class MembershipHandler(RoleContext context) : IMessageHandler
             default:
                 return false;
         }
+    }
+
+    private void OnInit(Role role)
+    {
+        var wasTold = context.Starter.Founding.IsTold;
+        Sender.Tell(context.Starter.OnInit());
+        if (wasTold || !context.Starter.Founding.IsTold) return;
+
+        new JoinAnswers(context.Server, context.Members, context.Applicant).InviteFounders();
+        role.OnToldToFound();
     }
 
     // A follower also starts over: it will no longer accept its leader's messages, so it must refuse the

@@ -42,14 +42,32 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
         }
 
         var seat = members.Index > LogIndex.Zero ? members.FindAt(ask.Address) : null;
-        var answer = new JoinAnswer(server.Header, standing, members.Index, told.WithRemovedAtMost(0))
+        var answer = AnswerWith(standing, told) with
         {
             Seat = seat?.Id,
             WasRemoved = members.Current.Removed.Contains(ask.Header.Sender),
-            IsSpare = server.Settings.IsSpare,
-            IsRestored = applicant.Starter.Log == OwnLog.Restored,
         };
         if (leads) answer = answer with { Obstacle = autopilot!.Admit(ask, seat) };
         server.Parts.Peers.Answer(from, answer, server.Self);
     }
+
+    /// <summary>
+    /// Sends the other founders the answer that their next question would get, seconds later. They only vote
+    /// once they have its list.
+    /// </summary>
+    public void InviteFounders()
+    {
+        if (members.ForOthers is not { } told) return;
+
+        var answer = AnswerWith(applicant.Starter.Founding.Standing, told);
+        foreach (var founder in told.Servers.Where(founder => founder.Id != server.Id))
+            server.Parts.Peers.TellAt(founder.Address, answer, server.Self);
+    }
+
+    private JoinAnswer AnswerWith(Standing standing, Configuration told) =>
+        new(server.Header, standing, members.Index, told.WithRemovedAtMost(0))
+        {
+            IsSpare = server.Settings.IsSpare,
+            IsRestored = applicant.Starter.Log == OwnLog.Restored,
+        };
 }

@@ -62,6 +62,12 @@ internal sealed class Follower : Role
         if (_watch.Leader is null) _watch.AwaitElection(Server.Now, Context.Elections.DrawBackoff());
     }
 
+    // All founders have just answered as empty, so the election timeout has no leader to wait for.
+    public override void OnToldToFound()
+    {
+        if (State.Term == Term.Zero && MayCampaign(Server.Now)) Frame.BecomePreCandidate();
+    }
+
     public override void Leave()
     {
         _held.Release();

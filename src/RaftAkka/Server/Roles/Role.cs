@@ -106,6 +106,11 @@ internal abstract class Role(RoleContext context)
     {
     }
 
+    /// <summary>Called when the server has accepted the order to found a cluster.</summary>
+    public virtual void OnToldToFound()
+    {
+    }
+
     /// <summary>Called when a snapshot file could not be read.</summary>
     public virtual void OnSnapshotNotSent(SnapshotNotSent failed)
     {

@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
@@ -27,6 +28,43 @@ public sealed class FoundingTests : ServerStory
         Wait(1000);
         AssertInit(InitOutcome.Founding, "(ann bea sam)");
         Assert.Equal(Standing.Founds, OwnAnswer().Standing);
+    }
+
+    [Fact]
+    public void The_founder_invites_the_others_and_then_campaigns_at_once()
+    {
+        HasListened(ofBea: IsEmpty(Bea));
+
+        AssertInit(InitOutcome.Founding, "(ann bea sam)");
+
+        Assert.All([Ann, Bea], peer => Assert.Collection(
+            peer.HearsAll().Where(message => message is not AskToJoin),
+            first => Assert.True(FoundingRule.Invites((JoinAnswer)first, peer.Id, peer.Address)),
+            second => Assert.IsType<RequestPreVote>(second)));
+    }
+
+    [Fact]
+    public void A_repeated_init_does_not_disturb_the_first_election()
+    {
+        HasListened(ofBea: IsEmpty(Bea));
+        AssertInit(InitOutcome.Founding, "(ann bea sam)");
+        Ann.HearsAll();
+
+        AssertInit(InitOutcome.Founding, "(ann bea sam)");
+
+        Assert.Empty(Ann.HearsAll());
+    }
+
+    [Fact]
+    public void An_init_that_has_to_wait_invites_nobody()
+    {
+        StartsEmpty();
+        Ann.Says(IsEmpty(Ann));
+        Bea.Says(IsEmpty(Bea));
+
+        AssertInit(InitOutcome.Waiting, "listens for an existing cluster");
+
+        Assert.All(Ann.HearsAll(), message => Assert.IsType<AskToJoin>(message));
     }
 
     [Fact]
@@ -105,6 +143,7 @@ public sealed class FoundingTests : ServerStory
 
     private JoinAnswer OwnAnswer()
     {
+        Ann.HearsAll();
         Ann.Says(new AskToJoin(Ann.Header(0), Ann.Address, Request: null));
         return Assert.Single(Ann.HearsAll().OfType<JoinAnswer>());
     }
