@@ -58,6 +58,9 @@ internal static class LinkTimes
             akka.remote.retry-gate-closed-for = 500 ms
             akka.remote.dot-netty.tcp.applied-adapters = [raft-lasting]
 
+            # Each connection wakes twice in this time. Its acknowledgement still precedes a resend after 2 s.
+            akka.remote.system-message-ack-piggyback-timeout = 1 s
+
             # Akka times this with the calendar clock, and then quarantines. The adapter has its own limit.
             akka.remote.initial-system-message-delivery-timeout = 36500 d
             {Detector}.acceptable-heartbeat-pause = {(long)PauseOf(config, provider).TotalMilliseconds} ms

@@ -79,7 +79,7 @@ internal sealed class LocalRecipients(
 
     public async Task RunAsync()
     {
-        using var timer = new PeriodicTimer(LookInterval);
+        using var timer = AlignedTimer.Every(LookInterval);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_isStopped)
             await LookAsync().ConfigureAwait(false);
     }

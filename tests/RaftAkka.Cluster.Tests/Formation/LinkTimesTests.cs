@@ -46,14 +46,27 @@ public sealed class LinkTimesTests
         Assert.Equal(
             seconds, LinkTimes.EvictionDelay(WithOurs(own).WithFallback(Akkas), provider)?.TotalSeconds);
 
+    [Fact]
+    public void An_idle_connection_wakes_twice_a_second_and_still_acknowledges_before_a_resend()
+    {
+        var config = Remoting(WithOurs(""), typeof(TakeoverMargin));
+
+        var timeout = config.GetTimeSpan("akka.remote.system-message-ack-piggyback-timeout");
+
+        Assert.Equal(TimeSpan.FromSeconds(1), timeout);
+        Assert.True(1.5 * timeout < config.GetTimeSpan("akka.remote.resend-interval"));
+    }
+
     private static Config WithOurs(Config own) => own.WithFallback(RaftFormation.DefaultConfiguration());
 
-    private static double[] RemotingSeconds(Config application, Type provider)
+    private static double[] RemotingSeconds(Config application, Type provider) => Array.ConvertAll(
+        [Gate, Interval, Pause], key => Remoting(application, provider).GetTimeSpan(key).TotalSeconds);
+
+    private static Config Remoting(Config application, Type provider)
     {
         var settings = new Akka.Actor.Settings(system: null, application);
         settings.InjectTopLevelFallback(Akkas);
         LinkTimes.AddRemotingDefaults(settings, provider);
-        return Array.ConvertAll(
-            [Gate, Interval, Pause], key => settings.Config.GetTimeSpan(key).TotalSeconds);
+        return settings.Config;
     }
 }

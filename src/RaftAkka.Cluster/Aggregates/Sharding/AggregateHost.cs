@@ -131,7 +131,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     private static async Task TickAsync(
         List<AggregateRegion> regions, CallTable calls, HeapWatch heap, LoadLimiter loads)
     {
-        using var timer = new PeriodicTimer(TickInterval);
+        using var timer = AlignedTimer.Every(TickInterval);
         do
         {
             try
