@@ -1,5 +1,5 @@
 # Three instances of the application Shop, as 'dotnet new raftakka' makes it. Push its image, and name that below:
-#   dotnet publish app -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop -p:ContainerImageTag=1.0.0
+#   dotnet publish app --os linux -t:PublishContainer -p:ContainerRegistry=REGISTRY -p:ContainerRepository=shop -p:ContainerImageTag=1.0.0
 # Before you apply this file, create the secret, which turns on TLS between the instances:
 #   raftakka-journal secret | kubectl create secret generic shop-secret --from-file=secret=/dev/stdin
 # For a new cluster, also enter a date in initialize-until below.

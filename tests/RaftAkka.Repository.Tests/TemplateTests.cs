@@ -125,7 +125,9 @@ public sealed class TemplateTests(PackedFeed feed)
             ? TutorialScript.WithWaitForBackups(page)
             : page.Replace("$PWD/backups", bucket, StringComparison.Ordinal);
 
-        using var reader = await TutorialReader.FollowAsync(feed, folder, TutorialScript.Steps(page)[1..]);
+        // The feed may lack the compiler's package. The campaigns in tests/campaigns/operations precompile.
+        using var reader = await TutorialReader.FollowAsync(
+            feed, folder, ["export PublishReadyToRun=false", .. TutorialScript.Steps(page)[1..]]);
 
         Assert.Equal(bucket is null, Directory.Exists(Path.Combine(folder, "../shop-site/backups")));
     }
