@@ -23,7 +23,7 @@ public sealed class TemplateTests(PackedFeed feed)
         // The downloaded packages may have a later version of a dependency than the least one (NU1603).
         var tested = feed.RunDotNet(
             "test", folder, "-m:1", "-p:TreatWarningsAsErrors=true", "-p:NoWarn=NU1603");
-        Assert.Matches("Failed: +0, Passed: +7,", tested);
+        Assert.Matches("Failed: +0, Passed: +8,", tested);
         Assert.False(Directory.Exists(Path.Combine(folder, "apphost")));
         Assert.Contains(
             "ExecStart=/opt/corner-store/Corner.Store",
