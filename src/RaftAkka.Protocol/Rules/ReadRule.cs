@@ -1,4 +1,5 @@
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Protocol.Rules;
 
@@ -46,6 +47,28 @@ internal static class ReadRule
         request is { KnowsCommitted: true, IsFromKnownDisk: true }
         && request.FollowerTerm == request.LeaderTerm
         && Confirms(members, voter => voter == request.Leader || voter == request.Follower);
+
+    /// <summary>
+    /// Whether a client may accept an answer that a leader has given without a round, after a commit in its
+    /// term. The client asked the leader and the witnesses after its reads began. If a majority was in the
+    /// leader's term when each of them answered, no later leader had been elected when those reads began.
+    /// Deviation: in the dissertation, the leader asks the followers itself, which takes two more hops.
+    /// </summary>
+    /// <param name="quorum">What the leader has named with its answer.</param>
+    /// <param name="replies">The witnesses' replies to the same try.</param>
+    internal static bool ConfirmsAnswer(ReadQuorum quorum, List<TermReply> replies) =>
+        quorum.HasMajority(voter => voter == quorum.Leader || HasWitnessed(voter, quorum, replies));
+
+    /// <summary>Whether a reply counts. With another disk, a voter may have forgotten a later term.</summary>
+    internal static bool Counts(ReadQuorum quorum, TermReply reply) =>
+        reply.Term == quorum.Term && quorum.Contains(reply.Server, reply.Disk);
+
+    private static bool HasWitnessed(ServerId voter, ReadQuorum quorum, List<TermReply> replies)
+    {
+        foreach (var reply in replies)
+            if (reply.Server == voter && Counts(quorum, reply)) return true;
+        return false;
+    }
 }
 
 /// <summary>What a leader knows when it gets a follower's request for a read index.</summary>

@@ -15,7 +15,7 @@ internal static class ClientForgeries
     private static readonly Dictionary<Type, Func<Forger, IClientRequest>> ByType = new Func<Forger, IClientRequest>[]
     {
         Connect, Alive, Goodbye, Register, Commands, Queries, Status, Members, Change, Hand, Snapshot, Backup, More, Denied,
-        Verify, Init, Order,
+        Verify, Init, Order, Witness,
     }.ToDictionary(forge => forge.Method.ReturnType);
 
     /// <summary>The types of messages that can be forged.</summary>
@@ -30,7 +30,8 @@ internal static class ClientForgeries
     {
         < 6 => Register(forger),
         < 12 => Commands(forger),
-        < 16 => Queries(forger),
+        < 15 => Queries(forger),
+        < 16 => Witness(forger),
         < 19 => Alive(forger),
         _ => Goodbye(forger),
     };
@@ -48,7 +49,12 @@ internal static class ClientForgeries
     private static SendCommands Commands(Forger forger) => new(Number(forger), Payload(forger));
 
     private static SendQueries Queries(Forger forger) =>
-        new(Number(forger), Payload(forger), forger.Dice.Pick(Enum.GetValues<ReadConsistency>()));
+        new(Number(forger), Payload(forger), forger.Dice.Pick(Enum.GetValues<ReadConsistency>()))
+        {
+            HasWitnesses = forger.Dice.Chance(0.5),
+        };
+
+    private static AskTerm Witness(Forger forger) => new(Number(forger));
 
     private static AskStatus Status(Forger forger) => new(forger.World.Cluster, forger.World.Group);
 

@@ -76,9 +76,12 @@ internal static class Describe
         ViewChanged changed => $"ViewChanged {View(changed.View)}",
         SendCommands commands => $"SendCommands batch {commands.Batch}, {Batch(commands.Payload)}",
         SendQueries queries => $"SendQueries {queries.Consistency} batch {queries.Batch}, {Batch(queries.Payload)}",
+        AskTerm ask => $"AskTerm batch {ask.Batch}",
+        TermReply reply => $"TermReply batch {reply.Batch}, {reply.Server} in term {reply.Term}",
         RegisterSession register => $"RegisterSession batch {register.Batch}",
         SessionRegistered registered => $"SessionRegistered batch {registered.Batch}, session {registered.Session}",
-        BatchResults results => $"BatchResults batch {results.Batch}, {string.Join(' ', results.Results.Select(Result))}",
+        BatchResults results => $"BatchResults batch {results.Batch}, {string.Join(' ', results.Results.Select(Result))}"
+            + (results.Quorum is { } quorum ? $", for witnesses of term {quorum.Term}" : ""),
         BatchRefused refused => $"BatchRefused batch {refused.Batch}, {refused.Reason}, {View(refused.View)}",
         ClientConnected connected => $"ClientConnected to {connected.Server}, {View(connected.View)}",
         ClientRefused refused => $"ClientRefused by {refused.Server}",

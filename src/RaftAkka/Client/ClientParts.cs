@@ -1,5 +1,7 @@
+using Akka.Actor;
 using RaftAkka.Client.Connections;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Client;
 
@@ -16,7 +18,9 @@ internal sealed class ClientParts
         Pace = new SearchPace(backoff);
         Error = new LastError(context, KnownServers);
         Session = new CommandSession(context, backoff, drawToken);
-        Batches = new OpenBatches(context, calls, backoff);
+        Witnesses = new Witnesses(context);
+        Batches = new OpenBatches(context, calls, backoff, Witnesses);
+        WitnessedReads = new WitnessedReads(context, Batches, Witnesses, Timer, Accept);
         Readers = new Readers(context, calls, Batches, Session, Error);
         Local = new LocalReader(context, Session, frame.Watch);
         Polls = new OpenPolls(context, Readers, Local, Timer);
@@ -42,6 +46,10 @@ internal sealed class ClientParts
 
     public OpenBatches Batches { get; }
 
+    public Witnesses Witnesses { get; }
+
+    public WitnessedReads WitnessedReads { get; }
+
     public Readers Readers { get; }
 
     public LocalReader Local { get; }
@@ -51,4 +59,19 @@ internal sealed class ClientParts
     public CallResults Results { get; }
 
     public CallExpiry Expiry { get; }
+
+    /// <summary>Ends calls with results that need no more confirmation.</summary>
+    public void Accept(BatchResults results, IActorRef from)
+    {
+        if (Polls.TryTake(results, out var poll))
+        {
+            Results.End(poll, results, from);
+            return;
+        }
+
+        if (!Batches.TryTake(results, out var batch)) return;   // A duplicate, or another try settled the batch.
+
+        if (batch.Reader is null) Pace.Reset();   // The answer of a follower says nothing about the leader.
+        Results.Take(batch, results, from);
+    }
 }

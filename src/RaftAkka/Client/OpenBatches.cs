@@ -10,7 +10,7 @@ namespace RaftAkka.Client;
 /// The batches with calls that have no outcome yet. A batch is sent again, perhaps to another server, until each of its
 /// calls has one.
 /// </summary>
-internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backoff backoff)
+internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backoff backoff, Witnesses witnesses)
 {
     private const int PartialBatchesMax = 2;
 
@@ -23,6 +23,9 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
 
     /// <summary>The batches that any server may answer.</summary>
     public IReadOnlyList<OutgoingBatch> ToReaders => _toReaders;
+
+    /// <summary>The batches that only the leader gets.</summary>
+    public IReadOnlyList<OutgoingBatch> ToLeader => _toLeader;
 
     /// <summary>The batches that a leader has to answer.</summary>
     public IEnumerable<OutgoingBatch> At(ServerId leader) => _toLeader.Concat(_toReaders.Where(batch => batch.Reader == leader));
@@ -50,7 +53,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
             if (!_packer.TryFill(batch, leader, waiting)) return;
 
             _toLeader.Add(batch);
-            Send(leader, batch);
+            Send(leader, batch, asksWitnesses: kind == ClientCallKind.Query);
         }
     }
 
@@ -147,6 +150,17 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         if (!results.Continues) _tries.Remove(results.Batch);
         if (batch.Kind == ClientCallKind.Query) _packer.OnQueryResults(results);
         return true;
+    }
+
+    /// <summary>The batch of an unanswered try; null if there is none.</summary>
+    public OutgoingBatch? Find(long number) => _tries.GetValueOrDefault(number);
+
+    /// <summary>Ignores the answer to a try of queries. If it was the latest, the leader gets another.</summary>
+    public void Discard(long number, Connection? leader)
+    {
+        if (!_tries.Remove(number, out var batch) || !batch.OnAnswered(number)) return;
+
+        if (leader is not null) Resend(leader, batch);
     }
 
     /// <summary>Call when a server has refused a try. The reason says whether the try can be in the log.</summary>
@@ -250,12 +264,13 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         return "";
     }
 
-    private void Send(Connection to, OutgoingBatch batch)
+    private void Send(Connection to, OutgoingBatch batch, bool asksWitnesses = false)
     {
         var number = context.NextRequest();
+        var hasWitnesses = asksWitnesses && (batch.Witnessed = witnesses.Ask(number)) is not null;
         var head = batch.Kind == ClientCallKind.Command
             ? BatchHead.OfCommands(number, TraceParentOf(batch), batch.IsUrgent)
-            : BatchHead.OfQueries(number, batch.Consistency, to.AnswerPartBytes);
+            : BatchHead.OfQueries(number, batch.Consistency, to.AnswerPartBytes, hasWitnesses: hasWitnesses);
         if (batch.Payload.IsEmpty) batch.Payload = _packer.Encode(batch, head);
 
         _tries.Add(number, batch);
@@ -265,6 +280,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
             : new SendQueries(number, batch.Payload, batch.Consistency)
             {
                 AnswerPartBytes = to.AnswerPartBytes,
+                HasWitnesses = hasWitnesses,
             });
     }
 }

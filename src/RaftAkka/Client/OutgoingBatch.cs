@@ -29,6 +29,9 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     /// </summary>
     public ServerId? Reader { get; set; }
 
+    /// <summary>The first try of queries, if it has witnesses that the client has not given up.</summary>
+    public WitnessedTry? Witnessed { get; set; }
+
     /// <summary>The calls in the order of their numbers, including those that have ended since.</summary>
     public List<ClientCall> Calls { get; } = [];
 

@@ -112,7 +112,9 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     {
         switch (message)
         {
-            case BatchResults results: OnResults(results); break;
+            case BatchResults { Quorum: null } results: _parts.Accept(results, Sender); break;
+            case BatchResults unconfirmed: _parts.WitnessedReads.OnAnswer(unconfirmed, Sender); break;
+            case TermReply reply: _parts.WitnessedReads.OnReply(reply, Sender); break;
             case RequestsSubmitted: OnSubmitted(); break;
             case ClientCall call: OnCall(call); break;
             case SessionRegistered registered: OnRegistered(registered); break;
@@ -174,20 +176,6 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
 
         _parts.Context.ScheduleFlush();
         _parts.Timer.WakeBy(now + DeadlineWheel.Tick);
-    }
-
-    private void OnResults(BatchResults results)
-    {
-        if (_parts.Polls.TryTake(results, out var poll))
-        {
-            _parts.Results.End(poll, results, Sender);
-            return;
-        }
-
-        if (!_parts.Batches.TryTake(results, out var batch)) return;   // A duplicate, or another try settled the batch.
-
-        if (batch.Reader is null) _parts.Pace.Reset();   // The answer of a follower says nothing about the leader.
-        _parts.Results.Take(batch, results, Sender);
     }
 
     private void OnRegistered(SessionRegistered registered)

@@ -18,6 +18,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
     {
         Parts.Readers.OnLeaderLost(left?.Server);
         Parts.Polls.OnLeaderLost();
+        Parts.Witnesses.OnLeaderLost();
         if (left is not null)
         {
             Context.Events.LeavesLeader(left.Server, why);

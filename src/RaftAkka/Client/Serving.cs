@@ -22,6 +22,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         leader.BeginLeading();
         Parts.Readers.OnLeaderFound(leader);
         Parts.Polls.OnLeaderFound(leader);
+        Parts.Witnesses.OnLeaderFound(leader);
         Parts.Session.Resend(leader);
         Parts.Batches.ResendAll(leader);
         OnFlush();
@@ -66,6 +67,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     {
         leader.OnKeepAliveReply(Sender);
         Parts.Readers.OnKeepAliveReply(Sender);
+        if (Sender.Equals(leader.Session)) Parts.Witnesses.OnLeaderView(reply.View);
         if (Sender.Equals(leader.Session) && reply.View.Leader == leader.Server)
             foreach (var request in Requests)
                 if (request.TryConfirm(reply.InProgress, Context.Now) && reply.Obstacle.Length > 0) Parts.Error.Set(reply.Obstacle);
@@ -93,10 +95,11 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         var connection = new Connection(Context, Sender, connected);
         Parts.Local.OnConnected(connection);
 
-        // A late answer to the search; from the leader itself, a duplicate.
+        // A witness, or a late answer to the search; from the leader itself, a duplicate.
         if (connected.Server != leader.Server)
         {
             Parts.KnownServers.Add(connected.Server, Sender);
+            Parts.Witnesses.OnConnected(connection);
             if (Parts.Readers.AnswerAllQueries) Parts.Readers.Add(connection);
         }
 
@@ -109,9 +112,10 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         if (Context.Map.Leader is { } next && next != leader.Server) Leave($"{next} leads in term {Context.Map.LeaderTerm}");
     }
 
-    // The server has given this client's place to another one. A refusal by another server comes too late to matter.
+    // The server has given this client's place to another one.
     private void OnRefused(ClientRefused refused)
     {
+        Parts.Witnesses.OnRefused(Sender);
         if (Sender.Equals(leader.Session)) Leave(refused.Reason);
     }
 
@@ -132,6 +136,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     {
         Parts.Readers.OnDisconnected(lost.RemoteAddress);
         Parts.Polls.OnDisconnected(lost.RemoteAddress);
+        Parts.Witnesses.OnDisconnected(lost.RemoteAddress);
         if (leader.IsAt(lost.RemoteAddress)) Leave("its connection broke");
     }
 
@@ -140,6 +145,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         var waits = Context.Settings.WaitsForBusyLinks
             && Context.Map.Addresses.Any(address => Context.BusyLinks.Contains(Context.Settings.ServerSystem, address));
         Parts.Expiry.EndExpired(grace: waits ? LinkProgress.BusyMax : TimeSpan.Zero);
+        Parts.WitnessedReads.OnTick();
         if (IsLeaderSilent())
         {
             Leave($"it did not answer in time (ServerTimeout {Context.Settings.ServerTimeout})");

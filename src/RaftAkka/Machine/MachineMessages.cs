@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Snapshots;
 
@@ -79,6 +80,9 @@ internal readonly record struct QueuedRead(IActorRef From, long Batch, ReadOnlyM
     /// <summary>Gets the answer in place of <see cref="From"/>; null if the read needs no more confirmation.</summary>
     public HeldAnswer? Held { get; init; }
 
+    /// <summary>The servers that must confirm the answer to the client; null if the server confirms it.</summary>
+    public ReadQuorum? Quorum { get; init; }
+
     /// <summary>The memory that a waiting poll takes, in bytes: its payload, and about half a KiB of objects.</summary>
     public static int BytesOfPoll(int payload) => payload + 512;
 }
@@ -90,8 +94,10 @@ internal readonly record struct QueuedRead(IActorRef From, long Batch, ReadOnlyM
 /// </param>
 /// <param name="Bytes">The size of the results.</param>
 /// <param name="Quota">Counts the answer until it is serialized; null if it need not be counted.</param>
+/// <param name="Quorum">As <see cref="QueuedRead.Quorum"/>.</param>
 internal sealed record QueriesAnswered(
-    long Batch, IReadOnlyList<CommandResult> Results, int Bytes = 0, AnswerQuota? Quota = null)
+    long Batch, IReadOnlyList<CommandResult> Results, int Bytes = 0, AnswerQuota? Quota = null,
+    ReadQuorum? Quorum = null)
     : INoSerializationVerificationNeeded;
 
 /// <summary>The node tells the machine whether its server has a leader, without which no changes come.</summary>

@@ -72,7 +72,7 @@ internal sealed class QueryAnswers(
     {
         disk?.ThrowIfFailed();   // The node stops, and the client asks another server.
         open.ReturnQuota();
-        var answer = new QueriesAnswered(open.Read.Batch, results, bytes, _unsent);
+        var answer = new QueriesAnswered(open.Read.Batch, results, bytes, _unsent, open.Read.Quorum);
         if (open.Read.Held is { } held) held.OnAnswered(answer, host);
         else open.Read.From.Tell(answer, host);
         return bytes;

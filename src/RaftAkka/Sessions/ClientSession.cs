@@ -100,6 +100,7 @@ internal sealed class ClientSession : UntypedActor
         {
             case SendCommands commands: OnCommands(commands); break;
             case SendQueries queries: OnQueries(queries); break;
+            case AskTerm ask: OnAskTerm(ask); break;
             case RegisterSession register: OnRegister(register); break;
             case ProposalApplied applied: OnApplied(applied); break;
             case QueriesAnswered answered: OnAnswered(answered); break;
@@ -126,6 +127,7 @@ internal sealed class ClientSession : UntypedActor
         {
             ReportsProgress = true, SplitsAnswers = true, InProgress = _inFlight.Numbers,
             CommandType = _validation.CommandType(),
+            SupportsWitnesses = _settings.Reads != ReadMode.Lease,   // A leader with a lease needs none.
         });
     }
 
@@ -235,6 +237,12 @@ internal sealed class ClientSession : UntypedActor
             Read(queries);
     }
 
+    private void OnAskTerm(AskTerm ask)
+    {
+        ResetIdleTimer();
+        _server.Tell(new ClientAsksTerm(ask.Batch, Sender), Self);
+    }
+
     private void OnApplied(ProposalApplied applied)
     {
         if (!_inFlight.TryEnd(applied.Batch, out var request)) return;   // A duplicate answer.
@@ -260,10 +268,11 @@ internal sealed class ClientSession : UntypedActor
 
         // The machine limits the size of an answer. All of it counts until its last part is serialized.
         var parts = ResultFrames.Split(answered.Results, request.AnswerPartBytes);
+        var quorum = answered.Quorum;
         for (var at = 0; at < parts.Count - 1; at++)
-            request.From.Tell(new BatchResults(answered.Batch, parts[at]) { Continues = true }, Self);
+            request.From.Tell(new BatchResults(answered.Batch, parts[at]) { Continues = true, Quorum = quorum }, Self);
         var last = _unsent.Count(answered with { Results = parts[^1] }, request.From);
-        request.From.Tell(new BatchResults(answered.Batch, last), Self);
+        request.From.Tell(new BatchResults(answered.Batch, last) { Quorum = quorum }, Self);
         _telemetry.OnDone(request.Observed);
     }
 

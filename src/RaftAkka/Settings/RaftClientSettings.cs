@@ -46,6 +46,12 @@ public sealed record RaftClientSettings
     /// </summary>
     internal bool IsCalledOnPool { get; init; }
 
+    /// <summary>The batches of queries in a row after which connections to witnesses are worth their cost.</summary>
+    internal int ReadsBeforeWitnesses { get; init; } = 16;
+
+    /// <summary>The shortest pause after witnesses have failed, and the time between their races.</summary>
+    internal TimeSpan WitnessInterval { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// The interval of the keep-alives that an idle client sends, which also renew its session. Default 5 s.
     /// </summary>

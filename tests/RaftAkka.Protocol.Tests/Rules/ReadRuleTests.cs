@@ -1,3 +1,4 @@
+using RaftAkka.Protocol.Messages.Clients;
 using static RaftAkka.Protocol.Tests.Membership.Clusters;
 using static RaftAkka.Testing.Logs;
 
@@ -64,6 +65,40 @@ public sealed class ReadRuleTests
         Assert.False(ReadRule.ConfirmsRequest(members, request with { KnowsCommitted = false }));
         Assert.False(ReadRule.ConfirmsRequest(members, request with { IsFromKnownDisk = false }));
     }
+
+    [Theory]
+    [InlineData("a", "", true)]
+    [InlineData("a b c", "", false)]
+    [InlineData("a b c", "a", false)]
+    [InlineData("a b c", "c", true)]
+    [InlineData("a b c d e", "b b", false)]
+    [InlineData("a b c d e", "b e", true)]
+    [InlineData("a b c d+ e~", "d e f", false)]
+    [InlineData("b c d", "b", false)]   // The leader has removed itself.
+    [InlineData("b c d", "b c", true)]
+    public void An_answer_needs_witnesses_that_are_a_majority_with_the_leader(
+        string members, string witnesses, bool isConfirmed) =>
+        Assert.Equal(isConfirmed, ReadRule.ConfirmsAnswer(QuorumOf(Of(members)), RepliesOf(witnesses)));
+
+    [Theory, InlineData("b", true), InlineData("c", false), InlineData("d", false), InlineData("c d", true)]
+    public void In_a_joint_configuration_an_answer_needs_both_majorities(string witnesses, bool isConfirmed)
+    {
+        var joint = After(
+            Of("a b c d+"), new MemberChange.Remove(new("c")),
+            new MemberChange.SetRole(new("d"), MemberRole.Voter));
+
+        Assert.Equal(isConfirmed, ReadRule.ConfirmsAnswer(QuorumOf(joint), RepliesOf(witnesses)));
+    }
+
+    [Theory, InlineData(4, 7), InlineData(6, 7), InlineData(5, 8), InlineData(5, 0)]
+    public void A_witness_needs_the_leaders_term_and_its_known_disk(int term, int disk) => Assert.False(
+        ReadRule.ConfirmsAnswer(QuorumOf(Of("a b c")), [new TermReply(1, new("b"), new(term), new(disk))]));
+
+    private static ReadQuorum QuorumOf(Configuration members) =>
+        ReadQuorum.Of(new("a"), new Term(5), members.WithDisks(_ => new DiskId(7)));
+
+    private static List<TermReply> RepliesOf(string witnesses) =>
+        [.. Ids(witnesses).Select(id => new TermReply(1, id, new Term(5), new DiskId(7)))];
 
     private static ReadRequestFacts RequestOf(string follower) => new(
         Leader: new("a"), new Term(5), KnowsCommitted: true, new(follower), new Term(5),

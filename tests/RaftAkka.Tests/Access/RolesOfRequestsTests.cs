@@ -18,6 +18,7 @@ public sealed class RolesOfRequestsTests
     {
         ["ConnectClient"] = "admin write read",
         ["KeepAlive"] = "admin write read",
+        ["AskTerm"] = "admin write read",
         ["DisconnectClient"] = "admin write read",
         ["RequestDenied"] = "admin write read",
         ["AskStatus"] = "peer admin write read",

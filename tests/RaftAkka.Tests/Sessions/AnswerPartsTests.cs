@@ -26,4 +26,17 @@ public sealed class AnswerPartsTests : SessionTest
         Assert.Equal(results, parts.SelectMany(part => part.Results));
         Assert.Equal(parts.Count - 1, parts.FindIndex(part => !part.Continues));
     }
+
+    [Fact]
+    public void Each_part_of_an_unconfirmed_answer_names_the_quorum()
+    {
+        var quorum = new ReadQuorum(N1, new Term(1), [new VoterDisk(N1, default)], []);
+        var result = new CommandResult(new(1), CommandStatus.Done, new byte[2000]);
+        StartSession().Tell(new SendQueries(3, Payload()) { AnswerPartBytes = 1 }, Ann.Ref);
+        Server.ExpectMsg<ValidatedQueries>();
+
+        Server.Reply(new QueriesAnswered(3, [result, result], Quorum: quorum));
+
+        Assert.All(Ann.ReceiveN(2).Cast<BatchResults>(), part => Assert.Same(quorum, part.Quorum));
+    }
 }

@@ -58,6 +58,8 @@ internal static class WireMessages
         new SessionRegistered(1, new(42)),
         new SendCommands(2, Batch()) { TraceParent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", IsUrgent = true },
         new SendQueries(3, Batch(), ReadConsistency.Stale) { IsLongPoll = true },
+        new AskTerm(3),
+        new TermReply(3, new("node-1"), new(7), new(9)),
         new BatchResults(2, [Result(1, CommandStatus.Done, 7, 8), Result(2, CommandStatus.SessionExpired)]),
         new BatchRefused(2, RefusalReason.NotPermitted, View, "no role write") { Causes = [new(7), new(300)] },
         new AskStatus(new("orders"), new("raft")),

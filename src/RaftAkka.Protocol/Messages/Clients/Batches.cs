@@ -68,6 +68,12 @@ public sealed record SendQueries(
     internal int AnswerPartBytes { get; init; }
 
     /// <summary>
+    /// Whether the client has sent <see cref="AskTerm"/> to followers for this try. The leader may then answer
+    /// without a round: see <see cref="BatchResults.Quorum"/>.
+    /// </summary>
+    internal bool HasWitnesses { get; init; }
+
+    /// <summary>
     /// Whether a server that has loaded nothing yet may answer from its empty state. Never sent: it is for a
     /// caller in the server's process that probes the server, or that checks the age of each answer itself.
     /// </summary>
@@ -84,6 +90,12 @@ public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Resul
 {
     /// <summary>Whether another part follows: see <see cref="SendQueries.AnswerPartBytes"/>.</summary>
     internal bool Continues { get; init; }
+
+    /// <summary>
+    /// The servers that must confirm these results before the client uses them; null if none must. Each part
+    /// of an answer has it. Only after <see cref="SendQueries.HasWitnesses"/>.
+    /// </summary>
+    internal ReadQuorum? Quorum { get; init; }
 }
 
 /// <summary>The server has refused a request, or its outcome is unknown.</summary>

@@ -67,6 +67,9 @@ public sealed record ClientConnected(
     /// <summary>Whether the server knows <see cref="SendQueries.AnswerPartBytes"/>.</summary>
     internal bool SplitsAnswers { get; init; }
 
+    /// <summary>Whether the server takes <see cref="AskTerm"/> and <see cref="SendQueries.HasWitnesses"/>.</summary>
+    internal bool SupportsWitnesses { get; init; }
+
     /// <summary>The name of a typed machine's type of commands. Null for others.</summary>
     internal string? CommandType { get; init; }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Wire;
 
@@ -29,6 +30,12 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
 
     /// <inheritdoc cref="ClientConnected.CommandType"/>
     public string? CommandType { get; } = connected.CommandType;
+
+    /// <inheritdoc cref="ClientConnected.SupportsWitnesses"/>
+    public bool SupportsWitnesses { get; } = connected.SupportsWitnesses;
+
+    /// <summary>The server's view when it accepted the client.</summary>
+    public ClusterView View { get; } = connected.View;
 
     /// <summary>Whether the server runs in the client's process.</summary>
     public bool IsLocal { get; } = connected.View.Members.Any(
@@ -135,10 +142,12 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     /// Whether the answer certainly came from this address. The members' addresses may be outdated after a server has moved,
     /// so the answer's sender must match, too. Clients at a server's address for clients do not know the members' addresses.
     /// </summary>
-    public bool AnsweredFrom(string address)
-    {
-        var from = session.Path.Address;
-        var answered = from.HasGlobalScope ? $"{from.Host}:{from.Port}" : null;
-        return (context.Map.AddressOf(Server) ?? answered) == address && (answered is null || answered == address);
-    }
+    public bool AnsweredFrom(string address) =>
+        (context.Map.AddressOf(Server) ?? SenderAddress) == address && MayBeAt(address);
+
+    /// <summary>Whether the answer's sender has this address, or none because it is in this process.</summary>
+    public bool MayBeAt(string address) => SenderAddress is not { } sender || sender == address;
+
+    private string? SenderAddress =>
+        session.Path.Address is { HasGlobalScope: true } from ? $"{from.Host}:{from.Port}" : null;
 }

@@ -10,6 +10,7 @@ internal static class RequiredRoles
     {
         [typeof(ConnectClient)] = Roles.Client,
         [typeof(KeepAlive)] = Roles.Client,
+        [typeof(AskTerm)] = Roles.Client,   // Any client may also ask for the members and their disks.
         [typeof(DisconnectClient)] = Roles.Client,
         [typeof(AskStatus)] = Roles.Client | Roles.Peer,   // Every server shows the whole cluster.
         [typeof(AskMembers)] = Roles.Client,

@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
 using static RaftAkka.Wire.ProtoWriter;
@@ -18,8 +19,10 @@ internal static class BatchCodec
     private const int TraceParent = BatchHead.TraceParentField;
     private const int Flag = BatchHead.FlagField;
     private const int AnswerPartBytes = BatchHead.AnswerPartBytesField;
+    private const int HasWitnesses = BatchHead.HasWitnessesField;
     private const int Payload = BatchHead.PayloadField;
     private const int Continues = 2;
+    private const int Quorum = 3;
     private const int Results = 15;
     private const int Sequence = 1;
     private const int Status = 2;
@@ -46,6 +49,7 @@ internal static class BatchCodec
         return new SendQueries(head.Batch, payload, consistency)
         {
             IsLongPoll = head.Flag,
+            HasWitnesses = head.HasWitnesses,
             AnswerPartBytes = (int)Math.Clamp(head.AnswerPartBytes, 0, int.MaxValue),
         };
     }
@@ -61,7 +65,8 @@ internal static class BatchCodec
 
     public static long SizeOf(BatchResults message)
     {
-        long size = NumberFieldBytes(message.Batch) + NumberFieldBytes(message.Continues ? 1 : 0);
+        long size = NumberFieldBytes(message.Batch) + NumberFieldBytes(message.Continues ? 1 : 0)
+            + BytesFieldBytes(QuorumCodec.Encode(message.Quorum).Length);
         foreach (var result in message.Results) size += SizeOf(result);
         return size;
     }
@@ -73,6 +78,7 @@ internal static class BatchCodec
     {
         writer.NumberField(Batch, message.Batch);
         writer.NumberField(Continues, message.Continues ? 1 : 0);
+        writer.BytesField(Quorum, QuorumCodec.Encode(message.Quorum));
         foreach (var result in message.Results)
         {
             writer.StartBytes(Results, Bytes(result));
@@ -88,6 +94,7 @@ internal static class BatchCodec
     {
         const string manifest = Manifests.BatchResults;
         var (batch, continues) = (0L, false);
+        ReadQuorum? quorum = null;
         var results = new CommandResult[CountResults(bytes)];
         var filled = 0;
         var reader = new ProtoReader(manifest, bytes);
@@ -97,6 +104,7 @@ internal static class BatchCodec
             {
                 case Batch << 3 | ProtoReader.Varint: batch = (long)reader.ReadVarint(); break;
                 case Continues << 3 | ProtoReader.Varint: continues = reader.ReadVarint() != 0; break;
+                case Quorum << 3 | ProtoReader.Bytes: quorum = QuorumCodec.Decode(reader.ReadBytes()); break;
                 case Results << 3 | ProtoReader.Bytes: results[filled++] = ReadResult(reader.ReadBytes()); break;
                 default: reader.Skip(tag); break;
             }
@@ -105,13 +113,14 @@ internal static class BatchCodec
         return new BatchResults(Fields.Number(manifest, "the batch", batch), results)
         {
             Continues = continues,
+            Quorum = quorum,
         };
     }
 
     private static (BatchHead Head, ReadOnlyMemory<byte> Payload) Decode(
         string manifest, ReadOnlyMemory<byte> bytes)
     {
-        long batch = 0, consistency = 0, flag = 0, partBytes = 0;
+        long batch = 0, consistency = 0, flag = 0, partBytes = 0, witnesses = 0;
         var payload = ReadOnlyMemory<byte>.Empty;
         var trace = "";
         var reader = new ProtoReader(manifest, bytes);
@@ -124,13 +133,14 @@ internal static class BatchCodec
                 case TraceParent << 3 | ProtoReader.Bytes: trace = ReadText(manifest, reader.ReadBytes()); break;
                 case Flag << 3 | ProtoReader.Varint: flag = (long)reader.ReadVarint(); break;
                 case AnswerPartBytes << 3 | ProtoReader.Varint: partBytes = (long)reader.ReadVarint(); break;
+                case HasWitnesses << 3 | ProtoReader.Varint: witnesses = (long)reader.ReadVarint(); break;
                 case Payload << 3 | ProtoReader.Bytes: payload = reader.ReadBytes(); break;
                 default: reader.Skip(tag); break;
             }
         }
 
         var number = Fields.Number(manifest, "the batch", batch);
-        return (new BatchHead(number, consistency, trace, flag != 0, partBytes), payload);
+        return (new BatchHead(number, consistency, trace, flag != 0, partBytes, witnesses != 0), payload);
     }
 
     private static string ReadText(string manifest, ReadOnlyMemory<byte> bytes) =>

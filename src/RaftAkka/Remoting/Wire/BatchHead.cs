@@ -14,14 +14,17 @@ namespace RaftAkka.Wire;
 /// <param name="TraceParent">The trace of commands; empty for none.</param>
 /// <param name="Flag">Whether commands are urgent, or whether a query is a long poll.</param>
 /// <param name="AnswerPartBytes">The size of the messages that answer queries; 0 for one message.</param>
+/// <param name="HasWitnesses">Whether the client has asked followers to confirm the queries.</param>
 internal readonly record struct BatchHead(
-    long Batch, long Consistency, string TraceParent, bool Flag, long AnswerPartBytes = 0)
+    long Batch, long Consistency, string TraceParent, bool Flag, long AnswerPartBytes = 0,
+    bool HasWitnesses = false)
 {
     public const int BatchField = 1;
     public const int ConsistencyField = 2;
     public const int TraceParentField = 3;
     public const int FlagField = 4;
     public const int AnswerPartBytesField = 5;
+    public const int HasWitnessesField = 6;
     public const int PayloadField = 15;
 
     // Enough for all numbers and a W3C traceparent.
@@ -31,14 +34,15 @@ internal readonly record struct BatchHead(
         new(batch, Consistency: 0, traceParent, isUrgent);
 
     public static BatchHead OfQueries(
-        long batch, ReadConsistency consistency, int answerPartBytes, bool isLongPoll = false) =>
-        new(batch, (long)consistency, TraceParent: "", isLongPoll, answerPartBytes);
+        long batch, ReadConsistency consistency, int answerPartBytes, bool isLongPoll = false,
+        bool hasWitnesses = false) =>
+        new(batch, (long)consistency, TraceParent: "", isLongPoll, answerPartBytes, hasWitnesses);
 
     public static BatchHead Of(SendCommands message) =>
         OfCommands(message.Batch, message.TraceParent, message.IsUrgent);
 
-    public static BatchHead Of(SendQueries message) =>
-        OfQueries(message.Batch, message.Consistency, message.AnswerPartBytes, message.IsLongPoll);
+    public static BatchHead Of(SendQueries message) => OfQueries(
+        message.Batch, message.Consistency, message.AnswerPartBytes, message.IsLongPoll, message.HasWitnesses);
 
     /// <summary>The size of the message with this head and a payload.</summary>
     public long SizeWith(int payloadBytes) => (long)BytesBefore(payloadBytes) + payloadBytes;
@@ -89,6 +93,7 @@ internal readonly record struct BatchHead(
     private int BytesBefore(int payloadBytes) =>
         NumberFieldBytes(Batch) + NumberFieldBytes(Consistency) + TextFieldBytes(TraceParent)
         + NumberFieldBytes(Flag ? 1 : 0) + NumberFieldBytes(AnswerPartBytes)
+        + NumberFieldBytes(HasWitnesses ? 1 : 0)
         + BytesFieldBytes(payloadBytes) - payloadBytes;
 
     private void Write(Span<byte> head, int payloadBytes)
@@ -105,6 +110,7 @@ internal readonly record struct BatchHead(
         writer.TextField(TraceParentField, TraceParent);
         writer.NumberField(FlagField, Flag ? 1 : 0);
         writer.NumberField(AnswerPartBytesField, AnswerPartBytes);
+        writer.NumberField(HasWitnessesField, HasWitnesses ? 1 : 0);
         if (payloadBytes > 0) writer.StartBytes(PayloadField, payloadBytes);
     }
 }

@@ -16,6 +16,7 @@ internal static class ClientReplies
         BatchesInFlightMax = message.BatchesInFlightMax,
         ReportsProgress = message.ReportsProgress,
         SplitsAnswers = message.SplitsAnswers,
+        SupportsWitnesses = message.SupportsWitnesses,
 
         // A cut name would differ from the client's.
         CommandType = message.CommandType is { Length: <= WireLimits.TextLengthMax } name ? name : "",
@@ -30,6 +31,7 @@ internal static class ClientReplies
     {
         ReportsProgress = proto.ReportsProgress,
         SplitsAnswers = proto.SplitsAnswers,
+        SupportsWitnesses = proto.SupportsWitnesses,
         CommandType = proto.CommandType.Length == 0 ? null
             : Fields.Text(manifest, "the type of commands", proto.CommandType),
         InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress,
@@ -59,6 +61,18 @@ internal static class ClientReplies
     {
         InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress, Obstacle = Fields.Text(manifest, "the obstacle", proto.Obstacle),
     };
+
+    public static IMessage ToProto(TermReply message) => new Proto.TermReply
+    {
+        Batch = message.Batch, Server = message.Server.Value, Term = message.Term.Value,
+        Disk = message.Disk.Value,
+    };
+
+    public static TermReply FromProto(string manifest, Proto.TermReply proto) => new(
+        Fields.Number(manifest, "the batch", proto.Batch),
+        Fields.Server(manifest, "the server", proto.Server),
+        Fields.Term(manifest, "the term", proto.Term),
+        Fields.Disk(manifest, proto.Disk));
 
     public static IMessage ToProto(SessionRegistered message) => new Proto.SessionRegistered
     {

@@ -64,6 +64,11 @@ internal static class ClientRequests
     public static RegisterSession FromProto(string manifest, Proto.RegisterSession proto) => new(
         Fields.Number(manifest, "the batch", proto.Batch), new SessionToken(proto.TokenHigh, proto.TokenLow));
 
+    public static IMessage ToProto(AskTerm message) => new Proto.AskTerm { Batch = message.Batch };
+
+    public static AskTerm FromProto(string manifest, Proto.AskTerm proto) =>
+        new(Fields.Number(manifest, "the batch", proto.Batch));
+
     public static IMessage ToProto(AskStatus message) => new Proto.AskStatus
     {
         Cluster = message.Cluster.Value, Group = message.Group.Value,

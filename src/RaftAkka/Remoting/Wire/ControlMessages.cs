@@ -31,6 +31,8 @@ internal static class ControlMessages
 
     private static IMessage ToProto(object message) => message switch
     {
+        AskTerm m => ClientRequests.ToProto(m),
+        TermReply m => ClientReplies.ToProto(m),
         RequestVote m => PeerMessages.ToProto(m),
         VoteReply m => PeerMessages.ToProto(m),
         RequestPreVote m => PeerMessages.ToProto(m),
@@ -89,6 +91,8 @@ internal static class ControlMessages
     {
         return manifest switch
         {
+            Manifests.AskTerm => Decode(Proto.AskTerm.Parser, ClientRequests.FromProto),
+            Manifests.TermReply => Decode(Proto.TermReply.Parser, ClientReplies.FromProto),
             Manifests.RequestVote => Decode(Proto.RequestVote.Parser, PeerMessages.FromProto),
             Manifests.VoteReply => Decode(Proto.VoteReply.Parser, PeerMessages.FromProto),
             Manifests.RequestPreVote => Decode(Proto.RequestPreVote.Parser, PeerMessages.FromProto),

@@ -43,6 +43,8 @@ internal static class Manifests
     public const string SessionRegistered = "sr1";
     public const string SendCommands = "sc1";
     public const string SendQueries = "sq1";
+    public const string AskTerm = "at1";
+    public const string TermReply = "tr1";
     public const string BatchResults = "br1";
     public const string BatchRefused = "bf1";
     public const string AskStatus = "as1";
@@ -106,6 +108,8 @@ internal static class Manifests
         [typeof(Messages.Clients.SessionRegistered)] = SessionRegistered,
         [typeof(Messages.Clients.SendCommands)] = SendCommands,
         [typeof(Messages.Clients.SendQueries)] = SendQueries,
+        [typeof(Messages.Clients.AskTerm)] = AskTerm,
+        [typeof(Messages.Clients.TermReply)] = TermReply,
         [typeof(Messages.Clients.BatchResults)] = BatchResults,
         [typeof(Messages.Clients.BatchRefused)] = BatchRefused,
         [typeof(Messages.Clients.AskStatus)] = AskStatus,

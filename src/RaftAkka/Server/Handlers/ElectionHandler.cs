@@ -1,15 +1,21 @@
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Messages;
 using RaftAkka.Server.Roles;
 
 namespace RaftAkka.Server.Handlers;
 
-/// <summary>Answers candidates, and tells a deposed leader of the newer term (§5.1, §5.2).</summary>
+/// <summary>Answers candidates, and tells the term to clients and to deposed leaders (§5.1, §5.2).</summary>
 internal sealed class ElectionHandler(RoleContext context) : IMessageHandler
 {
     public bool TryHandle(object message, Role role)
     {
         switch (message)
         {
+            case ClientAsksTerm(var batch, var client):
+                var (id, state) = (context.Server.Id, context.Server.State);
+                client.Tell(new TermReply(batch, id, state.Term, state.Disk), context.Frame.Sender);
+                return true;
             case RequestPreVote request:
                 context.Elections.OnRequestPreVote(request, role.RefusesElections);
                 return true;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
@@ -13,13 +14,15 @@ namespace RaftAkka.Server.Leadership;
 /// <summary>
 /// Linearizable reads at the leader (ReadIndex, dissertation §6.4): the leader notes its commit index and
 /// asks the followers whether it still leads, once for all waiting reads. While it holds a lease, it need not
-/// ask. Nor need it ask for the reads of a follower with which it is a majority.
+/// ask. Nor need it ask for the reads of a follower with which it is a majority, or for those of a client
+/// that asks the followers itself.
 /// </summary>
 internal sealed class LeaderReads(
     ServerContext server, Members members, DiskIdentity identity, WaitingReads reads, LeaderLease lease,
     ReadIndexRounds rounds, Followers followers, Replicator replicator)
 {
     private readonly FastestMajority _fastest = new(server.Id, members);
+    private (Configuration Members, ReadQuorum Quorum)? _named;
 
     /// <summary>The message that starts a round.</summary>
     public SelfTick RoundTick { get; } = new("BeginRound");
@@ -41,6 +44,12 @@ internal sealed class LeaderReads(
         if (lease.IsHeld)
         {
             reads.Answer(server.State.CommitIndex, [queued]);
+            return;
+        }
+
+        if (read is { HasWitnesses: true, IsLongPoll: false } && server.State.HasCommittedInTerm)
+        {
+            reads.Answer(server.State.CommitIndex, [queued with { Quorum = CurrentQuorum() }]);
             return;
         }
 
@@ -138,6 +147,13 @@ internal sealed class LeaderReads(
     private bool MayAnswerEarly(ValidatedQueries queries) =>
         queries is { HasQueries: true, Request.IsLongPoll: false }
         && server.State.HasCommittedInTerm && !rounds.IsInFlight && !rounds.HasWaiting;
+
+    private ReadQuorum CurrentQuorum()
+    {
+        if (_named?.Members != members.Current)
+            _named = (members.Current, ReadQuorum.Of(server.Id, server.State.Term, members.Current));
+        return _named!.Value.Quorum;
+    }
 
     private ReadRequestFacts FactsOf(MessageHeader request) => new(
         server.Id, server.State.Term, server.State.HasCommittedInTerm, request.Sender, request.Term,

@@ -7,6 +7,12 @@ using RaftAkka.Protocol.Sessions;
 namespace RaftAkka.Server.Messages;
 
 /// <summary>
+/// A <c>ClientSession</c> passes on an <see cref="AskTerm"/>. It cannot answer from its own view, which may lag
+/// behind a vote. The server sends the <see cref="TermReply"/> to the client, in the session's name.
+/// </summary>
+internal sealed record ClientAsksTerm(long Batch, IActorRef Client) : INoSerializationVerificationNeeded;
+
+/// <summary>
 /// A <c>ClientSession</c> passes on a client's queries after it has validated them. The sender gets exactly one answer while the
 /// node is alive: <see cref="QueriesAnswered"/> from the machine, or <see cref="ProposalRefused"/> from the server.
 /// </summary>

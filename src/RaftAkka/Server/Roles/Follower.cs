@@ -77,7 +77,7 @@ internal sealed class Follower : Role
     public override void Receive(object message)
     {
         // Any other message may need the state: a read, a snapshot, a digest, an election or the stop.
-        if (message is not (AppendEntries or LogWritten)) _held.Release();
+        if (message is not (AppendEntries or LogWritten or ClientAsksTerm)) _held.Release();
 
         switch (message)
         {

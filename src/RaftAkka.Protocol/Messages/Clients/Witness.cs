@@ -1,0 +1,18 @@
+using RaftAkka.Protocol.Membership;
+
+namespace RaftAkka.Protocol.Messages.Clients;
+
+/// <summary>
+/// A client asks a follower for its term, while it sends queries to the leader. The follower is then a
+/// witness of that try. Only for servers with <see cref="ClientConnected.SupportsWitnesses"/>. Answered with
+/// <see cref="TermReply"/>, and so is a duplicate.
+/// </summary>
+/// <param name="Batch">The number of the try at the leader.</param>
+internal sealed record AskTerm(long Batch) : IClientRequest;
+
+/// <summary>A server's term and disk at a moment after the question was sent.</summary>
+/// <param name="Batch">The number in the question. The reply proves nothing for any other try.</param>
+/// <param name="Server">The answering server.</param>
+/// <param name="Term">Its term; 0 until it has recovered its log.</param>
+/// <param name="Disk">The disk with its log.</param>
+internal sealed record TermReply(long Batch, ServerId Server, Term Term, DiskId Disk) : IClientReply;

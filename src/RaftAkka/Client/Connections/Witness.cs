@@ -1,0 +1,74 @@
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
+
+namespace RaftAkka.Client.Connections;
+
+/// <summary>
+/// A follower that may witness the client's reads. After a failure, the client asks it again only once it has
+/// accepted a new connection, so no read waits for a server that is down or out of reach.
+/// </summary>
+/// <param name="context">The objects that the client's parts share.</param>
+/// <param name="member">The follower, at the address that the leader has named.</param>
+internal sealed class Witness(ClientContext context, MemberAddress member)
+{
+    private const int DoublingsMax = 5;
+
+    private TimeSpan _nextConnect;
+    private TimeSpan? _connectingSince;
+    private TimeSpan? _awaitedSince;   // The first question since its latest reply.
+    private int _attempts;   // To connect, since it last replied in time.
+
+    public MemberAddress Member => member;
+
+    /// <summary>Null unless the follower may be asked.</summary>
+    public Connection? Connection { get; private set; }
+
+    /// <summary>Whether the follower has stopped replying, or may have ended an idle session.</summary>
+    public bool IsStale => Connection is { } connection
+        && (connection.IsIdle || context.Now - _awaitedSince >= context.Settings.ServerTimeout);
+
+    public void ConnectIfDue()
+    {
+        if (Connection is not null || context.Now < _nextConnect) return;
+
+        _connectingSince = context.Now;
+        PostponeConnect();
+        _attempts++;
+        context.Connect(member.Address);
+    }
+
+    /// <summary>Takes a server's connection, if this object has asked for it.</summary>
+    /// <returns>The time that connecting took; null if the connection is not taken.</returns>
+    public TimeSpan? Accept(Connection server)
+    {
+        // A copy of the follower's directory has the same id and disk, and may never hear of a later term.
+        // Only its address differs, which servers check, too.
+        if (_connectingSince is not { } since || server.Server != member.Server
+            || !server.SupportsWitnesses || !server.MayBeAt(member.Address)) return null;
+
+        (Connection, _connectingSince, _awaitedSince) = (server, null, null);
+        return context.Now - since;
+    }
+
+    public void Ask(AskTerm question)
+    {
+        _awaitedSince ??= context.Now;
+        Connection!.Tell(question);
+    }
+
+    /// <param name="isInTime">Whether a read still waited for the reply.</param>
+    public void OnReplied(bool isInTime)
+    {
+        _awaitedSince = null;
+        if (isInTime) _attempts = 0;
+    }
+
+    public void Drop()
+    {
+        Connection = null;
+        PostponeConnect();
+    }
+
+    private void PostponeConnect() => _nextConnect =
+        context.Now + (context.Settings.WitnessInterval * (1 << Math.Min(_attempts, DoublingsMax)));
+}

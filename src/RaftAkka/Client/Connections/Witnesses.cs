@@ -1,0 +1,144 @@
+using Akka.Actor;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
+
+namespace RaftAkka.Client.Connections;
+
+/// <summary>
+/// Chooses the followers that witness a read, so that the leader needs no round. Once a second, and after a
+/// failure, a read is a race among all of them. The other reads only go to its winners.
+/// </summary>
+/// <remarks>This decides who is asked, never which replies suffice.</remarks>
+internal sealed class Witnesses(ClientContext context)
+{
+    /// <summary>How long a witness may be later than the leader, and than its own usual time.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(5);
+
+    private Witness[] _followers = [];
+    private Connection[] _winners = [];
+    private int _needed;   // The followers that are a majority with the leader; 0 if none are to be asked.
+    private long _reads;   // In a row.
+    private TimeSpan _lastRead;
+    private TimeSpan _nextRace;
+    private TimeSpan _pausedUntil;
+    private TimeSpan _roundTrip;
+
+    /// <summary>The leader; null while the client searches for one.</summary>
+    public Connection? Leader { get; private set; }
+
+    public void OnLeaderFound(Connection leader)
+    {
+        Leader = leader;
+        OnLeaderView(leader.View);
+    }
+
+    public void OnLeaderLost() => (Leader, _followers, _winners, _needed) = (null, [], [], 0);
+
+    /// <summary>Takes the voters from a view that the leader itself has sent.</summary>
+    public void OnLeaderView(ClusterView view)
+    {
+        // The round of a leader in this process takes two hops, too, and serves all clients at once.
+        if (Leader is not { SupportsWitnesses: true, IsLocal: false } leader) return;
+
+        Witness[] followers =
+        [
+            .. view.Members.Where(member => member.Role == MemberRole.Voter && member.Server != leader.Server)
+                .Select(member => Array.Find(_followers, known => known.Member == member)
+                    ?? new Witness(context, member)),
+        ];
+        if (!followers.SequenceEqual(_followers)) (_followers, _winners) = (followers, []);
+        _needed = view.Roster.Count(member => member.Role == MemberRole.Voter) / 2;
+    }
+
+    public void OnConnected(Connection server)
+    {
+        foreach (var follower in _followers)
+            if (follower.Accept(server) is { } time && time > _roundTrip) _roundTrip = time;
+    }
+
+    public void OnDisconnected(Address remote) => Drop(follower => follower.Connection!.IsAt(remote));
+
+    /// <summary>Call when a server refuses the client, or has ended its session.</summary>
+    public void OnRefused(IActorRef from) => Drop(follower => follower.Connection!.Session.Equals(from));
+
+    /// <summary>Asks witnesses for a try. Call only after all of its reads have begun.</summary>
+    /// <returns>Null if there are not enough witnesses, so that the leader has to run a round.</returns>
+    public WitnessedTry? Ask(long number)
+    {
+        var now = context.Now;
+        if (now - _lastRead >= context.Settings.KeepAliveInterval) _reads = 0;
+        (_reads, _lastRead) = (_reads + 1, now);
+        if (_needed == 0 || now < _pausedUntil) return null;
+
+        var isRace = _winners.Length == 0 || now >= _nextRace;
+        var asked = isRace ? BeginRace() : _winners;
+        if (asked.Length == 0) return null;
+
+        var question = new AskTerm(number);
+        foreach (var follower in _followers)
+            if (Array.IndexOf(asked, follower.Connection) >= 0) follower.Ask(question);
+        return new WitnessedTry(number, asked, now) { IsRace = isRace };
+    }
+
+    /// <param name="from">The sender of a reply.</param>
+    /// <param name="isInTime">Whether a read still waited for it.</param>
+    public void OnReplied(IActorRef from, bool isInTime)
+    {
+        foreach (var follower in _followers)
+            if (follower.Connection?.Session.Equals(from) == true) follower.OnReplied(isInTime);
+    }
+
+    /// <summary>When to give up the witnesses of a try whose answer is complete now.</summary>
+    public TimeSpan DeadlineOf(WitnessedTry attempt)
+    {
+        var usual = attempt.Sent + WakeTimer.Earlier(2 * _roundTrip, context.Settings.ServerTimeout / 2);
+        return (usual > context.Now ? usual : context.Now) + Grace;
+    }
+
+    public void OnConfirmed(WitnessedTry attempt, ReadQuorum quorum)
+    {
+        _roundTrip = attempt.RoundTrip;
+        if (!attempt.IsRace) return;
+
+        var winners = attempt.WinnersFor(quorum);
+        if (winners.All(winner => _followers.Any(follower => follower.Connection == winner)))
+            _winners = winners;
+    }
+
+    public void OnFailed(WitnessedTry attempt, ReadQuorum quorum)
+    {
+        Drop(follower =>
+            attempt.Asked.Contains(follower.Connection) && !attempt.Counts(follower.Connection!, quorum));
+        _winners = [];
+
+        // The voters may have changed, so that all who reply are still too few.
+        if (attempt.IsRace) _pausedUntil = context.Now + context.Settings.WitnessInterval;
+    }
+
+    private Connection[] BeginRace()
+    {
+        Drop(static follower => follower.IsStale);
+        var connected = 0;
+        foreach (var follower in _followers)
+        {
+            if (_reads >= context.Settings.ReadsBeforeWitnesses) follower.ConnectIfDue();
+            if (follower.Connection is not null) connected++;
+        }
+
+        if (connected < _needed) return [];
+
+        _nextRace = context.Now + context.Settings.WitnessInterval;
+        return [.. _followers.Select(follower => follower.Connection).OfType<Connection>()];
+    }
+
+    private void Drop(Func<Witness, bool> hasFailed)
+    {
+        foreach (var follower in _followers)
+        {
+            if (follower.Connection is not { } connection || !hasFailed(follower)) continue;
+
+            follower.Drop();
+            if (_winners.Contains(connection)) _winners = [];
+        }
+    }
+}
