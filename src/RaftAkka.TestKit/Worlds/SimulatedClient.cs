@@ -20,7 +20,7 @@ internal sealed class SimulatedClient
     private readonly SubmissionQueue _submissions = new();
     private readonly List<Waiting> _waiting = [];
 
-    public SimulatedClient(World world, string name, ReadFrom? readFrom = null)
+    public SimulatedClient(World world, string name, ReadFrom? readFrom = null, bool isEager = false)
     {
         (_world, Name) = (world, name);
         var dice = world.Loop.Dice.Fork($"client {name}");
@@ -39,6 +39,11 @@ internal sealed class SimulatedClient
             ReadFrom = readFrom ?? dice.Pick([ReadFrom.Leader, ReadFrom.Any]),
             ServerTimeout = dice.Pick(world.Settings.ServerTimeouts),
         };
+
+        // With the usual pauses, few reads of a short and hostile run would have witnesses.
+        if (isEager)
+            settings = settings with { ReadsBeforeWitnesses = 1, WitnessInterval = TimeSpan.FromMilliseconds(10) };
+
         var seed = dice.Below(int.MaxValue);
         var (random, tokens) = (new Random(seed), new Random(~seed));
         _actor = _host.Run(() => _host.System.ActorOf(

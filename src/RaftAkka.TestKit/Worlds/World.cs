@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.TestKit.Chance;
@@ -15,6 +16,7 @@ internal sealed class World
 {
     private readonly SortedList<ServerId, SimulatedServer> _servers = [];
     private readonly List<SimulatedClient> _clients = [];
+    private readonly HashSet<(string Client, Address Server, Term Term)> _missed = [];
     private readonly Dice _hints;
 
     public World(MachineKind machine, WorldSettings settings)
@@ -33,7 +35,9 @@ internal sealed class World
         Remoting = new Remoting(Loop, Network)
         {
             Codec = new WireCodec().RoundTrip,
-            Tamper = (to, message, receiver, sender) => Break.Arriving(this, to, message, receiver, sender),
+            Tamper = (to, message, receiver, sender) => IsMissed(to, message, sender)
+                ? null
+                : Break.Arriving(this, to, message, receiver, sender),
         };
         foreach (var id in ids) _servers.Add(id, new SimulatedServer(this, id));
         Break.Prepare(this);
@@ -48,6 +52,9 @@ internal sealed class World
     public EventLog Events { get; }
 
     public Violations Violations { get; }
+
+    /// <summary>The clients that lose each server's first notice of a term's leader.</summary>
+    public HashSet<string> MissingNotices { get; } = [];
 
     public ProtocolChecks Protocol { get; private set; }
 
@@ -195,12 +202,16 @@ internal sealed class World
         foreach (var server in Servers) server.Start();
     }
 
-    public SimulatedClient AddClient(string name, ReadFrom? readFrom = null)
+    public SimulatedClient AddClient(string name, ReadFrom? readFrom = null, bool isEager = false)
     {
-        var client = new SimulatedClient(this, name, readFrom);
+        var client = new SimulatedClient(this, name, readFrom, isEager);
         _clients.Add(client);
         return client;
     }
+
+    private bool IsMissed(Host to, object message, IActorRef sender) =>
+        message is KeepAliveReply { View.Leader: not null } notice && MissingNotices.Contains(to.Name)
+        && _missed.Add((to.Name, sender.Path.Address, notice.View.Term));
 
     /// <summary>Runs until something is wrong, a number of steps are done, or nothing is left to do in time.</summary>
     public void Run(TimeSpan time, long stepsMax = long.MaxValue) => RunUntil(() => false, time, stepsMax);

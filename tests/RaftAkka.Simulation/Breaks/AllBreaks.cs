@@ -68,6 +68,7 @@ internal static class AllBreaks
         ["vote-twice"] = WrongRules.VoteTwice,
         ["watch-skips-after-install"] = WrongStores.WatchSkipsAfterInstall,
         ["wiped-disk-votes"] = WrongRules.WipedDiskVotes,
+        ["witness-of-any-term"] = () => new WitnessOfAnyTerm(),
     };
 
     // For bugs that rarely show among all other faults.

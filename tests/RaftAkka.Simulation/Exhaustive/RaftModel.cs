@@ -9,7 +9,11 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// <param name="Terms">The last term. Its leader is elected and checked, but does nothing.</param>
 /// <param name="Commands">The most commands in a log, besides first entries and changes of members.</param>
 /// <param name="Faults">The most faults in a run.</param>
-internal sealed record Bounds(int Terms, int Commands, int Faults);
+internal sealed record Bounds(int Terms, int Commands, int Faults)
+{
+    /// <summary>Whether faults may also follow the last election.</summary>
+    public bool EndsWithFaults { get; init; }
+}
 
 /// <summary>
 /// Elections, replication and changes of members, decided by the product's rules. At the start, <c>a</c>
@@ -51,11 +55,12 @@ internal abstract class RaftModel(IEnumerable<Member> founders, int servers, Bou
     {
         // After the last election, only a commit of an earlier leader can still go wrong.
         var hasElections = state.Elected.Last.Term.Value < bounds.Terms;
+        var hasFaults = (hasElections || bounds.EndsWithFaults) && state.Faults < bounds.Faults;
         var steps = new List<Step>();
         foreach (var server in state.Servers.All)
         {
             if (hasElections && MayCampaign(server)) steps.AddRange(Elections(state, server));
-            if (hasElections && state.Faults < bounds.Faults) steps.AddRange(Faults(state, server));
+            if (hasFaults) steps.AddRange(Faults(state, server));
             if (!server.Leads || server.Term.Value == bounds.Terms) continue;
 
             if (server.Log.Commands < bounds.Commands)

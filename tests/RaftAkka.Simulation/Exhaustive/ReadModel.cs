@@ -66,8 +66,8 @@ internal sealed class ReadModel(RaftModel raft) : IModel<ReadModel.State>
         }
     }
 
-    // What goes wrong if this leader confirms the read.
-    private static string? FaultOf(ModelServer leader, Read read) =>
+    /// <summary>What goes wrong if this leader confirms the read.</summary>
+    public static string? FaultOf(ModelServer leader, Read read) =>
         leader.Term < read.Elected ? Deposed
         : leader.Commit < read.Committed ? EntryMissed
         : null;

@@ -12,7 +12,7 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// leader's first entry and the changes of members. With identities and spares, the leader may take any
 /// member for silent and promote any learner, which allows more than the product does.
 /// <para>
-/// Only <see cref="ReadModel"/> has a delay between a request and its answer. All models but those of the
+/// Only the models of reads have a delay between a request and its answer. All models but those of the
 /// bootstrap leave out failed elections, and the work of the last term's leader. Only
 /// <see cref="DoubtModel"/> has a leader's unsynced entries.
 /// </para>

@@ -29,15 +29,15 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["contradiction-untold"] = 6,
         ["copy-names-original"] = 3,
         ["fast-ticks"] = 3,
-        ["hung-leader-stays"] = 17,
+        ["hung-leader-stays"] = 61,
         ["init-ignores-heartbeats"] = 5,
         ["install-goes-backwards"] = 7,
         ["learner-counts"] = 11,
         ["old-majority-continues"] = 4,
         ["read-fells-leader"] = 24,
-        ["read-index-too-early"] = 2,
-        ["read-without-quorum"] = 58,
-        ["removed-server-campaigns"] = 129,
+        ["read-index-too-early"] = 46,
+        ["read-without-quorum"] = 30,
+        ["removed-server-campaigns"] = 164,
         ["repairs-foreign-data"] = 3,
         ["restore-by-clock"] = 2,
         ["restore-untold"] = 9,
@@ -54,6 +54,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["two-changes-at-once"] = 4,
         ["watch-skips-after-install"] = 12,
         ["wiped-disk-votes"] = 88,
+        ["witness-of-any-term"] = 30,
     };
 
     // A bug of the store, or one that the operator meets, has to break the promise that it is meant to test.
@@ -82,6 +83,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["store-ignores-limit"] = ModeledStore.MatchesModel,
         ["tokens-repeat"] = Disaster.TokensNeverRepeat,
         ["watch-skips-after-install"] = ModeledStore.WatchGuarantees,
+        ["witness-of-any-term"] = "linearizability",
     };
 
     public static TheoryData<string> Bugs => [.. AllBreaks.Names.Union(Promises.Keys)];

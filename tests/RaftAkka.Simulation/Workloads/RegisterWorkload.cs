@@ -102,7 +102,7 @@ internal sealed class RegisterWorkload : IWorkload
         var process = 0;
         foreach (var name in new[] { "ann", "bea", "cid" })
         {
-            var client = _world.AddClient(name);
+            var client = _world.AddClient(name, isEager: name != "ann");
             var nap = DrawNap(name);
             for (var user = _dice.Between(1, 3); user > 0; user--)
                 _users.Add(NewUser(client, ++process, think, nap, onlyReads: false));
@@ -111,7 +111,8 @@ internal sealed class RegisterWorkload : IWorkload
 
         // This client only reads, so no hanging command makes it leave a partitioned or paused leader. Some of its users
         // read periodically, and some read the keys that others have just written.
-        var reader = _world.AddClient("dot", ReadFrom.Leader);
+        var reader = _world.AddClient("dot", ReadFrom.Leader, isEager: true);
+        _world.MissingNotices.Add(reader.Name);   // Nor do its witnesses send it to the next leader.
         for (var user = 0; user < 3; user++)
             _users.Add(NewUser(reader, ++process, TimeSpan.FromMilliseconds(300), nap: default, onlyReads: true));
         for (var user = 0; user < 3; user++)
