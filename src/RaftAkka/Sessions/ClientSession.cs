@@ -47,6 +47,7 @@ internal sealed class ClientSession : UntypedActor
     private ClusterView _view = ClusterView.Empty;
     private string _obstacle = "";
     private bool _isExternal;
+    private int _openQuestions;
     private ICancelable? _idleCheck;
     private TimeSpan _idleTimeout;
     private (SessionId Session, TimeSpan At)? _renewed;
@@ -101,6 +102,7 @@ internal sealed class ClientSession : UntypedActor
             case SendCommands commands: OnCommands(commands); break;
             case SendQueries queries: OnQueries(queries); break;
             case AskTerm ask: OnAskTerm(ask); break;
+            case TermTold told: OnTermTold(told); break;
             case RegisterSession register: OnRegister(register); break;
             case ProposalApplied applied: OnApplied(applied); break;
             case QueriesAnswered answered: OnAnswered(answered); break;
@@ -240,7 +242,16 @@ internal sealed class ClientSession : UntypedActor
     private void OnAskTerm(AskTerm ask)
     {
         ResetIdleTimer();
-        _server.Tell(new ClientAsksTerm(ask.Batch, Sender), Self);
+        if (_openQuestions >= _settings.BatchesInFlightMax || _port.Refuses(Sender)) return;   // The client falls back.
+
+        _openQuestions++;
+        _server.Tell(new ClientAsksTerm(ask.Batch), Self);
+    }
+
+    private void OnTermTold(TermTold told)
+    {
+        _openQuestions--;
+        Notify(told.Reply);
     }
 
     private void OnApplied(ProposalApplied applied)

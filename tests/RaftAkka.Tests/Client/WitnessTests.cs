@@ -163,15 +163,30 @@ public sealed class WitnessTests : ClientTest
     [Fact]
     public void A_distant_witness_gets_twice_its_usual_time()
     {
-        StartWithWitnesses(connecting: Milliseconds(80));
+        StartWithWinner(N2);
+        Repeat.Times(8, _ => ConfirmedAfter(Milliseconds(80)));
         var call = Query("a");
-        var sent = ExpectWitnessed(N2, N3);
+        var sent = ExpectWitnessed(N2);
         N1.Says(Answer(sent));
 
         Pass(Milliseconds(160));
         Replies(N2, sent);
 
         AssertResult("unconfirmed", call);
+    }
+
+    [Fact]
+    public void Neither_a_slow_connection_nor_one_slow_reply_lengthens_the_wait()
+    {
+        StartWithWitnesses(connecting: Milliseconds(300));
+        Confirmed(by: N2, N2, N3);
+        ConfirmedAfter(Milliseconds(100));
+        Query("a");
+        N1.Says(Answer(ExpectWitnessed(N2)));
+
+        Pass(Witnesses.Grace);
+
+        ExpectPlain();
     }
 
     [Fact]
@@ -347,6 +362,15 @@ public sealed class WitnessTests : ClientTest
         foreach (var witness in asked) Replies(witness, sent);
         N1.Says(Answer(sent));
         AssertResult("unconfirmed", call);
+    }
+
+    private void ConfirmedAfter(TimeSpan roundTrip)
+    {
+        Query("slow");
+        var sent = ExpectWitnessed(N2);
+        Pass(roundTrip);
+        Replies(N2, sent);
+        N1.Says(Answer(sent));
     }
 
     private void ReadsPlainly(int times) => Repeat.Times(times, _ =>

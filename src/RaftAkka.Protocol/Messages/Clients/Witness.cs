@@ -13,6 +13,6 @@ internal sealed record AskTerm(long Batch) : IClientRequest;
 /// <summary>A server's term and disk at a moment after the question was sent.</summary>
 /// <param name="Batch">The number in the question. The reply proves nothing for any other try.</param>
 /// <param name="Server">The answering server.</param>
-/// <param name="Term">Its term; 0 until it has recovered its log.</param>
+/// <param name="Term">Its term; 0 if it has not recovered its log, is refused, or leads.</param>
 /// <param name="Disk">The disk with its log.</param>
 internal sealed record TermReply(long Batch, ServerId Server, Term Term, DiskId Disk) : IClientReply;

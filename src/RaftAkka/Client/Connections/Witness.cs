@@ -14,7 +14,7 @@ internal sealed class Witness(ClientContext context, MemberAddress member)
     private const int DoublingsMax = 5;
 
     private TimeSpan _nextConnect;
-    private TimeSpan? _connectingSince;
+    private bool _isConnecting;
     private TimeSpan? _awaitedSince;   // The first question since its latest reply.
     private int _attempts;   // To connect, since it last replied in time.
 
@@ -31,23 +31,21 @@ internal sealed class Witness(ClientContext context, MemberAddress member)
     {
         if (Connection is not null || context.Now < _nextConnect) return;
 
-        _connectingSince = context.Now;
+        _isConnecting = true;
         PostponeConnect();
         _attempts++;
         context.Connect(member.Address);
     }
 
     /// <summary>Takes a server's connection, if this object has asked for it.</summary>
-    /// <returns>The time that connecting took; null if the connection is not taken.</returns>
-    public TimeSpan? Accept(Connection server)
+    public void Accept(Connection server)
     {
         // A copy of the follower's directory has the same id and disk, and may never hear of a later term.
         // Only its address differs, which servers check, too.
-        if (_connectingSince is not { } since || server.Server != member.Server
-            || !server.SupportsWitnesses || !server.MayBeAt(member.Address)) return null;
+        if (!_isConnecting || server.Server != member.Server
+            || !server.SupportsWitnesses || !server.MayBeAt(member.Address)) return;
 
-        (Connection, _connectingSince, _awaitedSince) = (server, null, null);
-        return context.Now - since;
+        (Connection, _isConnecting, _awaitedSince) = (server, false, null);
     }
 
     public void Ask(AskTerm question)

@@ -14,6 +14,8 @@ internal sealed class Witnesses(ClientContext context)
     /// <summary>How long a witness may be later than the leader, and than its own usual time.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(5);
 
+    // Of the latest confirmed reads. The least counts, so that one slow reply lengthens no wait.
+    private readonly TimeSpan[] _roundTrips = new TimeSpan[8];
     private Witness[] _followers = [];
     private Connection[] _winners = [];
     private int _needed;   // The followers that are a majority with the leader; 0 if none are to be asked.
@@ -21,7 +23,7 @@ internal sealed class Witnesses(ClientContext context)
     private TimeSpan _lastRead;
     private TimeSpan _nextRace;
     private TimeSpan _pausedUntil;
-    private TimeSpan _roundTrip;
+    private uint _confirmed;
 
     /// <summary>The leader; null while the client searches for one.</summary>
     public Connection? Leader { get; private set; }
@@ -52,8 +54,7 @@ internal sealed class Witnesses(ClientContext context)
 
     public void OnConnected(Connection server)
     {
-        foreach (var follower in _followers)
-            if (follower.Accept(server) is { } time && time > _roundTrip) _roundTrip = time;
+        foreach (var follower in _followers) follower.Accept(server);
     }
 
     public void OnDisconnected(Address remote) => Drop(follower => follower.Connection!.IsAt(remote));
@@ -91,13 +92,13 @@ internal sealed class Witnesses(ClientContext context)
     /// <summary>When to give up the witnesses of a try whose answer is complete now.</summary>
     public TimeSpan DeadlineOf(WitnessedTry attempt)
     {
-        var usual = attempt.Sent + WakeTimer.Earlier(2 * _roundTrip, context.Settings.ServerTimeout / 2);
+        var usual = attempt.Sent + (2 * _roundTrips.Min());
         return (usual > context.Now ? usual : context.Now) + Grace;
     }
 
     public void OnConfirmed(WitnessedTry attempt, ReadQuorum quorum)
     {
-        _roundTrip = attempt.RoundTrip;
+        _roundTrips[_confirmed++ % _roundTrips.Length] = attempt.RoundTrip;
         if (!attempt.IsRace) return;
 
         var winners = attempt.WinnersFor(quorum);

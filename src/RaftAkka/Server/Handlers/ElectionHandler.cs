@@ -1,3 +1,4 @@
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Messages;
@@ -12,9 +13,10 @@ internal sealed class ElectionHandler(RoleContext context) : IMessageHandler
     {
         switch (message)
         {
-            case ClientAsksTerm(var batch, var client):
-                var (id, state) = (context.Server.Id, context.Server.State);
-                client.Tell(new TermReply(batch, id, state.Term, state.Disk), context.Frame.Sender);
+            case ClientAsksTerm(var batch):
+                var server = context.Server;
+                var reply = new TermReply(batch, server.Id, WitnessedTerm(role), server.State.Disk);
+                context.Frame.Sender.Tell(new TermTold(reply), server.Self);
                 return true;
             case RequestPreVote request:
                 context.Elections.OnRequestPreVote(request, role.RefusesElections);
@@ -32,4 +34,9 @@ internal sealed class ElectionHandler(RoleContext context) : IMessageHandler
                 return false;
         }
     }
+
+    // A refused server hears of no later term. A leader follows nobody: after a forced recovery, it may even
+    // lead the same term as the server that the client reads from.
+    private Term WitnessedTerm(Role role) =>
+        context.Identity.IsRefused || role.Name == ServerRole.Leader ? Term.Zero : context.Server.State.Term;
 }

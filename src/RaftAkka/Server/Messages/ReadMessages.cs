@@ -8,9 +8,12 @@ namespace RaftAkka.Server.Messages;
 
 /// <summary>
 /// A <c>ClientSession</c> passes on an <see cref="AskTerm"/>. It cannot answer from its own view, which may lag
-/// behind a vote. The server sends the <see cref="TermReply"/> to the client, in the session's name.
+/// behind a vote. It gets exactly one <see cref="TermTold"/> while the node is alive.
 /// </summary>
-internal sealed record ClientAsksTerm(long Batch, IActorRef Client) : INoSerializationVerificationNeeded;
+internal sealed record ClientAsksTerm(long Batch) : INoSerializationVerificationNeeded;
+
+/// <summary>The server's reply for the client. This envelope has no wire format, so no client can forge it.</summary>
+internal sealed record TermTold(TermReply Reply) : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// A <c>ClientSession</c> passes on a client's queries after it has validated them. The sender gets exactly one answer while the

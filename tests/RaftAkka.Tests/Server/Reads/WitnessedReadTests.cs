@@ -62,9 +62,8 @@ public sealed class WitnessedReadTests : ServerStory
         Follows(term: 4);
         Ann.AsksForVote(term: 5, last: EntryId.Zero);
 
-        Cora.Says(new ClientAsksTerm(9, Clem.Ref));
+        var reply = Witnesses();
 
-        var reply = Clem.Hears<TermReply>();
         Assert.Equal((9, Sam, new Term(5)), (reply.Batch, reply.Server, reply.Term));
     }
 
@@ -73,9 +72,32 @@ public sealed class WitnessedReadTests : ServerStory
     {
         Starts();
 
-        Cora.Says(new ClientAsksTerm(9, Clem.Ref));
+        Assert.Equal(new TermReply(9, Sam, Term.Zero, DiskId.Unknown), Witnesses());
+    }
 
-        Assert.Equal(new TermReply(9, Sam, Term.Zero, DiskId.Unknown), Clem.Hears<TermReply>());
+    [Fact]
+    public void A_leader_tells_no_term()
+    {
+        LeadsInHarmony(term: 5);
+
+        Assert.Equal(Term.Zero, Witnesses().Term);
+    }
+
+    [Fact]
+    public void A_removed_server_tells_no_term()
+    {
+        Follows(term: 5, log: [4]);
+        Assert.Equal(new Term(5), Witnesses().Term);
+
+        foreach (var peer in Peers) peer.Says(new RemovalNotice(new(Cluster, Group, peer.Id, new Term(5))));
+
+        Assert.Equal(Term.Zero, Witnesses().Term);
+    }
+
+    private TermReply Witnesses()
+    {
+        Cora.Says(new ClientAsksTerm(9));
+        return Cora.Hears<TermTold>().Reply;
     }
 
     private (LogIndex Index, ReadQuorum? Quorum) Reads()
