@@ -53,7 +53,7 @@ internal sealed class World
 
     public Violations Violations { get; }
 
-    /// <summary>The clients that lose each server's first notice of a term's leader.</summary>
+    /// <summary>The clients that lose each server's first notice of a term's leader, until the faults end.</summary>
     public HashSet<string> MissingNotices { get; } = [];
 
     public ProtocolChecks Protocol { get; private set; }
@@ -211,7 +211,7 @@ internal sealed class World
 
     private bool IsMissed(Host to, object message, IActorRef sender) =>
         message is KeepAliveReply { View.Leader: not null } notice && MissingNotices.Contains(to.Name)
-        && _missed.Add((to.Name, sender.Path.Address, notice.View.Term));
+        && !HasHealed && _missed.Add((to.Name, sender.Path.Address, notice.View.Term));
 
     /// <summary>Runs until something is wrong, a number of steps are done, or nothing is left to do in time.</summary>
     public void Run(TimeSpan time, long stepsMax = long.MaxValue) => RunUntil(() => false, time, stepsMax);
