@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
 
@@ -11,14 +12,43 @@ internal static class DecisionReads
     {
         var (mark, id) = (EraseMarks.Find(view, query.Id.Span), IdRecord.Find(view, query.Id.Span));
         var status = StatusOf(query, view, id, counters.Gaps with { ErasedAt = mark.Offset });
-        return ErasedKeys.AddTo(status, query, view) with
+        status = ErasedKeys.AddTo(status, query, view);
+        return AfterErases(status, view, id, mark, hasNumbering: query.WithNumbering && counters.HasCatalog);
+    }
+
+    /// <summary>The page of events usually has the highest number, which saves a slow scan.</summary>
+    /// <exception cref="InvalidDataException">An import is unfinished.</exception>
+    public static HistoryStart StartOf(byte[] name, IStateReader view)
+    {
+        var (counters, mark) = (Counters.Read(view), EraseMarks.Find(view, name));
+        var id = IdRecord.Find(view, name);
+        using var items = new Packer();
+        var query = new FindSnapshot(name, new(0, long.MaxValue), SnapshotExtras.LastOffsetAndEvents);
+        var newest = SnapshotReads.Find(query, id, view, counters.LastOffset, items);
+
+        // During an import, the answer has no events.
+        if (newest.Events is not { } page) ImportLock.RequireOpen(view);
+        else newest = newest with { Events = page with { Items = page.Items.ToArray() } };
+
+        var head = id is { } found ? OutcomeTable.ReadHead(view, found.Number) : default;
+        var highest = newest.Events?.Head ?? id?.ReadHighest(view) ?? 0;
+        var gaps = counters.Gaps with { ErasedAt = mark.Offset };
+        var status = new DecisionStatus(head.Revision, highest, ExpiredThrough: 0, Keys: [], gaps)
+        {
+            HasOnlySnapshots = highest == 0 && newest.Header is not null,
+        };
+        return new HistoryStart(
+            AfterErases(status, view, id, mark, hasNumbering: counters.HasCatalog), newest,
+            HasOnlyDecisions: head.DecidedThrough == highest && !status.HasOnlySnapshots);
+    }
+
+    private static DecisionStatus AfterErases(
+        DecisionStatus status, IStateReader view, IdRecord? id, EraseMark mark, bool hasNumbering) =>
+        status with
         {
             Revision = status.Revision > 0 ? status.Revision : mark.Revision,
-            Numbering = query.WithNumbering && counters.HasCatalog
-                ? Numbering.Read(view, id, mark, status.Gaps)
-                : Numbering.Plain,
+            Numbering = hasNumbering ? Numbering.Read(view, id, mark, status.Gaps) : Numbering.Plain,
         };
-    }
 
     private static DecisionStatus StatusOf(ReadOutcomes query, IStateReader view, IdRecord? found, Gaps gaps)
     {

@@ -86,7 +86,7 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         return count;
     }
 
-    private static AggregateHead ReadHead(IStateReader view, long owner) =>
+    public static AggregateHead ReadHead(IStateReader view, long owner) =>
         view.Find(DecisionKeys.Revision(owner)) is { } stored ? AggregateHead.Decode(stored) : default;
 
     private void Delete(ReadOnlySpan<byte> key, KeyRecord record)

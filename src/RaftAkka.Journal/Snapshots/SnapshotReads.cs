@@ -12,9 +12,13 @@ internal static class SnapshotReads
     /// <param name="view">The state.</param>
     /// <param name="lastOffset">Its last offset.</param>
     /// <param name="items">The buffer for the events of the answer.</param>
-    public static FoundSnapshot Find(FindSnapshot query, IStateReader view, long lastOffset, Packer items)
+    public static FoundSnapshot Find(FindSnapshot query, IStateReader view, long lastOffset, Packer items) =>
+        Find(query, IdRecord.Find(view, query.Id.Span), view, lastOffset, items);
+
+    /// <summary>The same, for an id whose record is read already.</summary>
+    public static FoundSnapshot Find(
+        FindSnapshot query, IdRecord? id, IStateReader view, long lastOffset, Packer items)
     {
-        var id = IdRecord.Find(view, query.Id.Span);
         var found = id is { } stored ? Newest(query.Range, view, stored) : FoundSnapshot.None;
         if (query.Extras == SnapshotExtras.None) return found;
 

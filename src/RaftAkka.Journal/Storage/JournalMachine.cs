@@ -33,7 +33,7 @@ namespace RaftAkka.Persistence.Storage;
 /// </remarks>
 public sealed class JournalMachine :
     IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, ILossAware, IJournalEnd,
-    IGrowingMachine, IBuiltInMachine, ILongRequests
+    IGrowingMachine, IBuiltInMachine, ILongRequests, ILocallyRead
 {
     // This level has no requests. Its servers can open a state whose events have a column family.
     private const byte LevelOfEventFamily = 3;
@@ -83,6 +83,8 @@ public sealed class JournalMachine :
         _state = new JournalState(state, _polls, _reminderPolls, _erasePolls);
         Feed?.OnReplaced();
     }
+
+    void ILocallyRead.OfferViews(Func<IStateView?> tryOpen) => Feed?.Views.Offer(tryOpen);
 
     /// <inheritdoc/>
     public string? Validate(ReadOnlySpan<byte> command)

@@ -31,10 +31,17 @@ internal sealed class ReplicaFeed
 {
     private volatile IReplicaWatcher? _watcher;
 
+    /// <summary>A view has each change of which the watcher has heard before.</summary>
+    public ReplicaViews Views { get; } = new();
+
     public void Watch(IReplicaWatcher watcher) => _watcher = watcher;
 
     /// <summary>Call it at a start, a repair, the install of a snapshot, a restore or a recovery.</summary>
-    public void OnReplaced() => _watcher?.OnAllChanged();
+    public void OnReplaced()
+    {
+        Views.OnReplaced();
+        _watcher?.OnAllChanged();
+    }
 
     public void OnApplied(JournalCommand command, JournalReply reply)
     {

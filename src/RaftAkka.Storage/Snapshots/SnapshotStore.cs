@@ -182,7 +182,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
             throw new DiskException($"there is already one of {last}", DiskFailure.OutOfResources);
 
         State.LastAdded = last.Index;
-        return new CheckpointManifest(copy.Checkpoint(last.Index));
+        lock (State.InUse) return new CheckpointManifest(copy.Checkpoint(last.Index));
     }
 
     /// <summary>Verifies a complete snapshot. A damaged one is renamed and no longer available.</summary>

@@ -16,7 +16,7 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     private readonly Lazy<IStorageEngine?> _engine = new(create);
     private volatile bool _isStopping;
 
-    /// <summary>Held while commands use the working copy, which must not be disposed meanwhile.</summary>
+    /// <summary>Held by whoever uses the working copy, which must not be disposed meanwhile.</summary>
     public Lock InUse { get; } = new();
 
     /// <summary>Held while a checkpoint is added, and while those without a snapshot are deleted.</summary>

@@ -84,7 +84,11 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     }
 
     /// <summary>From now on there are no commands, no queries and no snapshots.</summary>
-    public void Suspend() => IsSuspended = true;
+    public void Suspend()
+    {
+        IsSuspended = true;
+        disk?.Withhold();
+    }
 
     /// <summary>The same, for a reason that the server does not know yet.</summary>
     public void Suspend(string reason, IActorRef server)
@@ -110,6 +114,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             var copy = state.Copy;
             try
             {
+                state.Withhold();
                 state.OnSharedLevel(apply.SharedLevel);
                 ApplyAndAnswer(apply, ref answered);
                 state.EndBatch(Last);

@@ -39,6 +39,7 @@ internal sealed class MachineActor : UntypedActor
         var features = Create(create);
         _store = snapshots.Store;
         _disk = features.Disk is { } disk ? new(disk, features.Digest, _store.State, _store.JournalEnd.Note) : null;
+        if (_disk is not null) features.LocallyRead?.OfferViews(_disk.TryOpenView);
         var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog(), _disk);
         _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
         _applier = new EntryApplier(features, Self, _disk);

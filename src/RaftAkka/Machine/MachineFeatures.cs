@@ -41,6 +41,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IDiskStateMachine? Disk { get; } = Find<IDiskStateMachine>(machine);
 
+    public ILocallyRead? LocallyRead { get; } = Find<ILocallyRead>(machine);
+
     public IGrowingMachine? Growing { get; } = Find<IGrowingMachine>(machine);
 
     public IGuardedMachine? Guard { get; } = Find<IGuardedMachine>(machine);

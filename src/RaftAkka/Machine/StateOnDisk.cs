@@ -14,7 +14,12 @@ internal sealed class StateOnDisk(
     IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage, Action<OffsetMarker> mark)
     : IStateDigest
 {
+    // Most batches take less than a millisecond, but their thread may lose its core.
+    private const int BatchWaitMs = 20;
+
     private volatile StorageException? _failure;
+    private volatile bool _isOffered;
+    private volatile bool _isBusy;
     private GuardedState? _state;
     private LogIndex _loaded;
 
@@ -64,6 +69,7 @@ internal sealed class StateOnDisk(
     /// <param name="deleteOlder">Starts to delete the earlier snapshots, to make room for an import.</param>
     public void Load(SnapshotHead head, Stream state, Action deleteOlder)
     {
+        Withhold();
         (_loaded, IsImported) = (head.Last.Index, head.CheckpointBytes is null);
         if (!IsImported)
         {
@@ -100,6 +106,28 @@ internal sealed class StateOnDisk(
         _state?.CloseCursors();
         ThrowIfFailed();
         if (machine is IJournalEnd { LastOffset: { } offset }) mark(new(offset, last.Index));
+        _isOffered = true;
+    }
+
+    /// <summary>Refuses <see cref="TryOpenView"/> until the next batch has ended.</summary>
+    public void Withhold() => _isOffered = false;
+
+    /// <summary>See <see cref="ILocallyRead.OfferViews"/>.</summary>
+    public IStateView? TryOpenView()
+    {
+        // Behind a checkpoint or a disk that hangs, only the first readers wait.
+        var hasEntered = InUse.TryEnter(_isBusy ? 0 : BatchWaitMs);
+        _isBusy = !hasEntered;
+        if (!hasEntered) return null;
+
+        try
+        {
+            return _isOffered && _failure is null && storage.Copy is not null ? OpenView() : null;
+        }
+        finally
+        {
+            InUse.Exit();
+        }
     }
 
     /// <summary>Throws the disk's failure, which the machine may have caught. For any thread.</summary>

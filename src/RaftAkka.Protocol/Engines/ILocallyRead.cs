@@ -1,0 +1,12 @@
+namespace RaftAkka.Protocol.Engines;
+
+/// <summary>A machine on disk whose state other code of its process reads without a message.</summary>
+internal interface ILocallyRead
+{
+    /// <summary>The server calls it once, before it opens a state.</summary>
+    /// <param name="tryOpen">
+    /// Captures the state between two batches of commands, on any thread. It waits briefly for a running
+    /// batch, and returns null if the state is busy, suspended, being replaced or gone.
+    /// </param>
+    void OfferViews(Func<IStateView?> tryOpen);
+}
