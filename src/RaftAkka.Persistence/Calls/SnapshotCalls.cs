@@ -115,7 +115,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             }
 
             // If the snapshot goes while its chunks are read, another one is the newest.
-            var whole = await ReadAsync(client, name, header, found.LastBytes, token).ConfigureAwait(false);
+            var whole = await ReadAsync(one => client.QueryAsync(one, token), name, header, found.LastBytes)
+                .ConfigureAwait(false);
             if (whole is { } bytes) return (header, bytes);
         }
     }
@@ -197,8 +198,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
 
     /// <returns>All bytes of a snapshot; null if it is deleted meanwhile.</returns>
     public static async Task<ReadOnlyMemory<byte>?> ReadAsync(
-        JournalClient client, byte[] name, SnapshotHeader header, ReadOnlyMemory<byte> last,
-        CancellationToken token)
+        Func<ReadChunk, Task<ReadOnlyMemory<byte>>> read, byte[] name, SnapshotHeader header,
+        ReadOnlyMemory<byte> last)
     {
         if (header.Chunks == 0) return last;
 
@@ -206,7 +207,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         for (var index = 0; index < header.Chunks; index++)
         {
             var query = new ReadChunk(name, header.SequenceNr, header.Upload, index);
-            var chunk = await client.QueryAsync(query, token).ConfigureAwait(false);
+            var chunk = await read(query).ConfigureAwait(false);
             if (chunk.IsEmpty) return null;
 
             chunk.CopyTo(bytes.AsMemory(index * ChunkBytes));

@@ -7,7 +7,7 @@ namespace RaftAkka.Cluster.Tests.Together;
 /// <summary>The journal's machine, for a simulation that only changes how commands are applied.</summary>
 internal abstract class WrappedJournal : IDiskStateMachine, ILongPolling
 {
-    protected JournalMachine Machine { get; } = new();
+    protected JournalMachine Machine { get; } = new() { Feed = new ReplicaFeed() };
 
     protected IStateWriter State { get; private set; } = null!;
 

@@ -12,7 +12,8 @@ namespace RaftAkka.Cluster.Aggregates.Copies;
 /// The copy watches the replica from before its load, and each query's round begins after both the query's
 /// arrival and the load's end. When that round has passed, the replica has applied everything that the query
 /// must see, and everything that the load has seen. An erase or a loss among that has dropped the copy, so a
-/// copy that remains has the state and the writes of one history.
+/// copy that remains has the state and the writes of one history. A load that reads only the replica is never
+/// ahead of it, so the round before that load is enough for the query that has started it.
 /// </remarks>
 internal sealed class CopyLoop
 {
@@ -81,29 +82,34 @@ internal sealed class CopyLoop
 
     private async Task LoadAsync(LocalQuery first)
     {
-        SizedState? loaded;
+        (SizedState? Sized, bool IsAfterRound) loaded;
         using (Spans.Start("read", Services.Type.Name, [first]))
             loaded = await CopyStates.LoadAsync(Services, _id, Table.ShareMax).ConfigureAwait(false);
 
         lock (Table.Gate)
         {
             _computesSince = null;
-            Table.EndLoad(_copy, loaded);
-            if (_copy.IsWatched && _owner.Rounds.TryUse())
-                foreach (var query in _waiting) query.Round = _owner.Rounds.Join(_advance);
-            else
-                SendAllHome();
+            Table.EndLoad(_copy, loaded.Sized);
+            first.IsConfirmedByLoad = loaded.IsAfterRound;
+            if (_copy.IsWatched && _owner.Rounds.TryUse()) JoinRound();
+            else SendAllHome();
             Advance();
         }
 
         _owner.Rounds.Start();
     }
 
+    private void JoinRound()
+    {
+        foreach (var query in _waiting)
+            if (!query.IsConfirmedByLoad) query.Round = _owner.Rounds.Join(_advance);
+    }
+
     private void Advance()
     {
         if (_running is not null || _computesSince is not null) return;
 
-        while (_waiting.TryPeek(out var next) && next.Round!.HasPassed is { } hasPassed)
+        while (_waiting.TryPeek(out var next) && next.IsConfirmed is { } hasPassed)
         {
             _waiting.Dequeue();
             if (hasPassed && _copy.IsWatched && !next.IsAbandoned)

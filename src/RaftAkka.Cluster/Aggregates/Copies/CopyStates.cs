@@ -14,20 +14,24 @@ internal static class CopyStates
     // A state is measured again when its new events exceed its last size by so much.
     private const int UnmeasuredBytesMax = 512;
 
-    public static async Task<SizedState?> LoadAsync(EngineServices services, string id, long bytesMax)
+    /// <returns>The state, and whether it is the replica's after a round of this call.</returns>
+    public static async Task<(SizedState? Sized, bool IsAfterRound)> LoadAsync(
+        EngineServices services, string id, long bytesMax)
     {
         try
         {
             var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
             ticket.OnCaller();
             services.Metrics.OnLoad();
-            var state = await services.Loader.TryLoadCopyAsync(id, ticket, bytesMax / SizedState.HeapFactor)
+            var loaded = await services.Loader.TryLoadCopyAsync(id, ticket, bytesMax / SizedState.HeapFactor)
                 .ConfigureAwait(false);
-            return state is null ? null : Measure(services, state);
+            return loaded is (var state, var isConfirmed, var isLocal)
+                ? (Measure(services, services.Snapshots.SaveAfterLoad(id, state)), isConfirmed && isLocal)
+                : default;
         }
         catch (Exception)
         {
-            return null;
+            return default;
         }
     }
 

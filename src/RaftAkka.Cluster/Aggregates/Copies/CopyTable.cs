@@ -39,7 +39,7 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
     private TimeSpan _lastSweep = scheduler.Now;
     private int _loads;
 
-    /// <summary>Guards the copies, their queries, and the <see cref="ReadRounds"/>.</summary>
+    /// <summary>Guards the copies, their queries, and the <see cref="Storing.ReadRounds"/>.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>The part of the budget that is used.</summary>

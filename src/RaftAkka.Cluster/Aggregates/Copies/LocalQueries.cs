@@ -1,6 +1,7 @@
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Overload;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
 
 namespace RaftAkka.Cluster.Aggregates.Copies;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Persistence.Decisions;
 
@@ -27,6 +28,12 @@ internal sealed class LocalQuery(TypedBytes body, ActivityContext trace, EngineS
 
     /// <summary>The round that confirms its read; null while the copy loads.</summary>
     public ReadRounds.Round? Round { get; set; }
+
+    /// <summary>Whether the copy's load has confirmed it, so that it needs no round of its own.</summary>
+    public bool IsConfirmedByLoad { get; set; }
+
+    /// <summary>Null while it waits for its round.</summary>
+    public bool? IsConfirmed => IsConfirmedByLoad ? true : Round!.HasPassed;
 
     /// <summary>Call it when the caller no longer waits.</summary>
     public void Abandon() => _isAbandoned = true;

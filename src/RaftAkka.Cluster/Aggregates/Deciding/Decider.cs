@@ -85,7 +85,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         using var spans = Spans.Start("read", services.Type.Name, works);
         try
         {
-            var (state, _) = await cache.ReplaceAsync(outdated: null).ConfigureAwait(false);
+            var state = await cache.ReplaceAsync(outdated: null).ConfigureAwait(false);
             if (looksUp && !await LookUpAsync(works, state, outcomes).ConfigureAwait(false)) return null;
 
             await services.Scheduler.Switch();
@@ -153,6 +153,11 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         catch (Exception e)
         {
             spans?.Fail(e);
+
+            // Such a refusal has not confirmed the state, and the current one may decide otherwise.
+            if (e is NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent }
+                && !await LookUpAsync([.. batch.Works], batch.Before, outcomes).ConfigureAwait(false))
+                return new Conflict();
             if (e is NotPermittedException) return new Rejected(services.OutcomeOf(e));
             if (e is not CommandNotAppliedException refusal)
                 return new Unsuccessful(new InDoubt(Outcome.ReasonOf(e)));

@@ -15,6 +15,8 @@ internal sealed class DecisionBatch(CommittedState before)
     private bool _hasHeaders;
     private byte[]? _repeated;
 
+    public CommittedState Before => before;
+
     public CommittedState State => _all is [.., var last] ? last.Proposal.After : before;
 
     public int Count => _all.Count;

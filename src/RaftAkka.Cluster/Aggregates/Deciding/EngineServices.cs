@@ -86,7 +86,7 @@ internal sealed class EngineServices
         Reports = new MessageReports(type, instance, Attempts);
         var code = instance.Code.IdOf(type, instance.Log);
         Storing = new(type, code, Journal, instance.Events, Scheduler, Warnings);
-        Snapshots = new SnapshotWriter(Storing);
+        Snapshots = new SnapshotWriter(Storing, () => instance.Loads.IsShortOfMemory);
         Loader = new StateLoader(Storing);
     }
 

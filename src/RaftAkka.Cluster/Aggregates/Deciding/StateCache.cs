@@ -24,6 +24,9 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     private bool _hasCaller;
     private bool _isChanging;
 
+    // A later load follows a conflict, an erase or a failure, which the local replica may not show yet.
+    private bool _mayLoadLocally = cached is null;
+
     public string Id => id;
 
     /// <summary>The persistence id in UTF-8.</summary>
@@ -59,15 +62,39 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
             }
 
             // The missing events are usually those of this aggregate's open write.
-            var (newer, isLoaded) = await ReplaceAsync(state).ConfigureAwait(false);
-            if (isLoaded) return newer;
+            var (newer, isConfirmed) = await ReplaceAsync(state, mustBeCurrent: true).ConfigureAwait(false);
+            if (isConfirmed) return newer;
             if (newer.KnownOffset != state?.KnownOffset) status = null;
             state = newer;
         }
     }
 
-    /// <summary>Returns another state than an outdated one, and whether this call has loaded it.</summary>
-    public async ValueTask<(CommittedState State, bool IsLoaded)> ReplaceAsync(CommittedState? outdated)
+    /// <summary>
+    /// Returns another state than an outdated one. That may be outdated too, so a write or a lookup must
+    /// confirm it.
+    /// </summary>
+    public async ValueTask<CommittedState> ReplaceAsync(CommittedState? outdated) =>
+        (await ReplaceAsync(outdated, mustBeCurrent: false).ConfigureAwait(false)).State;
+
+    public async ValueTask<JournalReply> WriteAsync(StoreDecisions write, CommittedState after)
+    {
+        await BeginChangeAsync().ConfigureAwait(false);
+        try
+        {
+            var reply = await services.Journal.SendAsync(write, actor: null, default).ConfigureAwait(false);
+            if (reply is Done && write is StoreAndErase) await FinishEraseAsync().ConfigureAwait(false);
+            else if (reply is Done) _current = services.Snapshots.SaveAfterWrite(id, after);
+            if (reply is WriterConflict or HistoryChanged) Outdate();
+            return reply;
+        }
+        finally
+        {
+            EndChange();
+        }
+    }
+
+    private async ValueTask<(CommittedState State, bool IsConfirmed)> ReplaceAsync(
+        CommittedState? outdated, bool mustBeCurrent)
     {
         if (FindOtherThan(outdated) is { } ready) return (ready, false);
 
@@ -79,30 +106,13 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
             Outdate();
             LoadsSince = services.Scheduler.Now;
             services.Metrics.OnLoad();
-            var loaded = await LoadAsync().ConfigureAwait(false);
+            var loaded = await LoadAsync(mustBeCurrent).ConfigureAwait(false);
             _outdated = null;
-            return (_current = services.Snapshots.SaveIfDue(id, loaded), true);
+            return (_current = services.Snapshots.SaveAfterLoad(id, loaded.State), loaded.IsConfirmed);
         }
         finally
         {
             LoadsSince = null;
-            EndChange();
-        }
-    }
-
-    public async ValueTask<JournalReply> WriteAsync(StoreDecisions write, CommittedState after)
-    {
-        await BeginChangeAsync().ConfigureAwait(false);
-        try
-        {
-            var reply = await services.Journal.SendAsync(write, actor: null, default).ConfigureAwait(false);
-            if (reply is Done && write is StoreAndErase) await FinishEraseAsync().ConfigureAwait(false);
-            else if (reply is Done) _current = services.Snapshots.SaveIfDue(id, after);
-            if (reply is WriterConflict or HistoryChanged) Outdate();
-            return reply;
-        }
-        finally
-        {
             EndChange();
         }
     }
@@ -115,7 +125,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private Task<CommittedState> LoadAsync()
+    private async ValueTask<LoadedState> LoadAsync(bool mustBeCurrent)
     {
         var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
         lock (_waiting)
@@ -124,7 +134,13 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
             if (_hasCaller) ticket.OnCaller();
         }
 
-        return services.Loader.LoadAsync(id, ticket, _outdated);
+        var loader = services.Loader;
+        if (Interlocked.Exchange(ref _mayLoadLocally, false)
+            && await loader.TryLoadLocalAsync(id, ticket, mustBeCurrent).ConfigureAwait(false) is { } local)
+            return local;
+
+        var state = await loader.LoadAsync(id, ticket, _outdated).ConfigureAwait(false);
+        return new(state, IsConfirmed: true, IsLocal: false);
     }
 
     private void Outdate()

@@ -163,7 +163,10 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         var rounds = new ReadRounds(replica.StartBarrier, scheduler, table.Gate);
         replica.Feed.Watch(table);
         foreach (var region in regions)
+        {
+            region.Services.Storing.Replica = new(region.Services.Storing, replica.Feed.Views, rounds);
             region.Caller.Local = new LocalQueries(region.Services, table, rounds);
+        }
     }
 
     private void DropIdleAggregates()

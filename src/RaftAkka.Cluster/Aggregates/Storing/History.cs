@@ -51,6 +51,9 @@ internal sealed class History
 
     public string Id { get; }
 
+    /// <summary>Null if the leader answers all reads.</summary>
+    public ReplicaReader? Replica { get; private init; }
+
     /// <summary>The sequence number of the last event.</summary>
     public long Highest => _status.Highest;
 
@@ -64,7 +67,8 @@ internal sealed class History
     /// <summary>The number of events, with deleted ones.</summary>
     public long Count => Numbering.CountTo(Highest);
 
-    private JournalClient Journal => _services.Journal;
+    // The load then still has the work item of its only read, on which the application's code may run.
+    private bool IsFromOneView => Replica is { HasReadAgain: false };
 
     /// <param name="services">Those of the aggregate's class.</param>
     /// <param name="id">The aggregate's id.</param>
@@ -77,6 +81,18 @@ internal sealed class History
         return new History(services, id, name, status, afterPage);
     }
 
+    /// <summary>As <see cref="OpenAsync"/>, at the local replica; null if that cannot serve.</summary>
+    public static async ValueTask<History?> TryOpenLocalAsync(
+        StoringServices services, string id, Func<Task> afterPage, bool mustBeCurrent)
+    {
+        if (services.Replica is not { } access) return null;
+
+        var name = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
+        return await access.TryOpenAsync(name, mustBeCurrent).ConfigureAwait(false) is { } replica
+            ? new History(services, id, name, replica.Status, afterPage) { Replica = replica }
+            : null;
+    }
+
     /// <param name="value">The application's state after all events.</param>
     /// <param name="mark">What it knows of its snapshots.</param>
     public CommittedState StateOf(object value, SnapshotMark mark) =>
@@ -86,20 +102,22 @@ internal sealed class History
     public bool Continues(CommittedState earlier) =>
         earlier.Highest <= Highest && CommittedState.IsSameHistory(Gaps, earlier.KnownOffset);
 
-    public Task<FoundSnapshot> FindSnapshotAsync(long to = long.MaxValue) => Journal.QueryAsync(
-        new FindSnapshot(_name, new(0, to), SnapshotExtras.LastOffsetAndEvents), default);
+    public Task<FoundSnapshot> FindSnapshotAsync(long to = long.MaxValue) =>
+        to == long.MaxValue && Replica?.Newest is { } newest
+            ? Task.FromResult(newest)
+            : QueryAsync(new FindSnapshot(_name, new(0, to), SnapshotExtras.LastOffsetAndEvents));
 
     /// <summary>Continues where the application's code may run.</summary>
     public async Task<StoredSnapshot> ReadSnapshotAsync(SnapshotHeader header, ReadOnlyMemory<byte> lastBytes)
     {
-        var bytes = await SnapshotCalls.ReadAsync(Journal, _name, header, lastBytes, default)
-            .ConfigureAwait(false) ?? throw new LoadOvertakenException();
-        await _services.Scheduler.Switch();
+        var bytes = await SnapshotCalls.ReadAsync(QueryAsync, _name, header, lastBytes).ConfigureAwait(false)
+            ?? throw new LoadOvertakenException();
+        if (!IsFromOneView) await _services.Scheduler.Switch();
         return new StoredSnapshot(header, bytes);
     }
 
     public Task<Page> ReadPageAsync(long after) =>
-        Journal.QueryAsync(new ReadPage(Source.Id, _name, after, long.MaxValue), default);
+        QueryAsync(new ReadPage(Source.Id, _name, after, long.MaxValue));
 
     /// <summary>
     /// Where a replay without a usable snapshot begins: at one that a takeover has kept, or else at the first
@@ -110,8 +128,7 @@ internal sealed class History
     public async Task<ReplayStart> FindStartAsync(long to = long.MaxValue)
     {
         const long Kept = (long)SnapshotVerdict.Kept;
-        var found = await Journal.QueryAsync(new FindSnapshot(_name, new(0, to, Kept, Kept)), default)
-            .ConfigureAwait(false);
+        var found = await QueryAsync(new FindSnapshot(_name, new(0, to, Kept, Kept))).ConfigureAwait(false);
         return found.Header is { } header
             ? StartAtKept(await ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false))
             : new ReplayStart(await NewInitialStateAsync().ConfigureAwait(false), After: 0);
@@ -141,7 +158,7 @@ internal sealed class History
     /// <exception cref="UnusableHistoryException">The constructor has thrown.</exception>
     public async Task<object> NewInitialStateAsync()
     {
-        await _services.Scheduler.Switch();
+        if (!IsFromOneView) await _services.Scheduler.Switch();
         try
         {
             await using var scoped = await _services.Type.CreateAsync().ConfigureAwait(false);
@@ -182,7 +199,7 @@ internal sealed class History
                     + "copy it again. Otherwise restore the events, or erase the id.",
                     cause: null);
 
-            await _services.Scheduler.Switch();
+            if (!IsFromOneView) await _services.Scheduler.Switch();
             value = await ApplyAsync(value, page, to).ConfigureAwait(false);
             after = page.Reached;
             if (after < Highest) await _afterPage().ConfigureAwait(false);
@@ -198,7 +215,9 @@ internal sealed class History
     /// <param name="snapshotNr">The number of the snapshot that was used; 0 for none.</param>
     public async Task RequireUnchangedAsync(long snapshotNr)
     {
-        var now = await Journal.QueryAsync(new ReadIdStatus(_name, default), default).ConfigureAwait(false);
+        if (IsFromOneView) return;
+
+        var now = await QueryAsync(new ReadIdStatus(_name, default)).ConfigureAwait(false);
         if (!CommittedState.IsSameHistory(now.Gaps, Gaps.LastOffset)
             || (snapshotNr > Highest && now.Highest != Highest))
             throw new LoadOvertakenException();
@@ -206,7 +225,7 @@ internal sealed class History
 
     /// <summary>Whether the id was erased, or the journal restored, since this history was opened.</summary>
     public async Task<bool> IsReplacedAsync() => !CommittedState.IsSameHistory(
-        await Journal.QueryAsync(new ReadGaps(_name), default).ConfigureAwait(false), Gaps.LastOffset);
+        await QueryAsync(new ReadGaps(_name)).ConfigureAwait(false), Gaps.LastOffset);
 
     private static UnusableHistoryException Unusable(long eventNumber, Exception cause)
     {
@@ -223,6 +242,9 @@ internal sealed class History
             IsOfConstructor = eventNumber is InConstructor or InDisposal,
         };
     }
+
+    private Task<TAnswer> QueryAsync<TAnswer>(JournalQuery<TAnswer> query) =>
+        Replica?.QueryAsync(query) ?? _services.Journal.QueryAsync(query, default);
 
     private async ValueTask<object> ApplyAsync(object value, Page page, long to)
     {

@@ -3,6 +3,7 @@ using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Telemetry;
@@ -10,43 +11,100 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Saves snapshots in the background. They are a cache, so a failure only warns.</summary>
-internal sealed class SnapshotWriter(StoringServices services)
+/// <param name="services">Those of the class.</param>
+/// <param name="isShortOfMemory">While it returns true, no state waits for its save.</param>
+internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShortOfMemory)
 {
-    private const int SavesMax = 8;
+    /// <summary>After a deploy, many replays end together. The snapshots of further ones wait.</summary>
+    public const int SavesOfLoadsMax = 64;
 
-    // After a deploy, many long replays end together. Each one without a snapshot would run again.
-    private const int CostlyIntervals = 5, CostlySavesMax = 64;
+    private const int SavesOfWritesMax = 8, WaitingMax = 10_000;
 
     // A busy aggregate passes the interval with each write.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
-    private int _saves;
+    private readonly Queue<(string Id, CommittedState State)> _waiting = new();
+    private int _savesOfLoads;
+    private int _savesOfWrites;
 
     /// <summary>The number of events between two snapshots. Only tests change it.</summary>
     public int Interval { get; set; } = 100;
 
+    /// <summary>If too many saves are open, the id's next write tries again.</summary>
     /// <returns>The state, with a new mark if a save has begun.</returns>
-    public CommittedState SaveIfDue(string id, CommittedState state)
+    public CommittedState SaveAfterWrite(string id, CommittedState state)
     {
-        var (mark, scheduler) = (state.Snapshot, services.Scheduler);
-        var unsaved = state.Numbering.CountTo(state.Highest) - state.Numbering.CountTo(mark.SequenceNr);
-        var savesMax = unsaved >= CostlyIntervals * Interval ? CostlySavesMax : SavesMax;
-        if (unsaved < Interval || state.Highest < mark.ReplaceableFrom
-            || scheduler.Now < mark.NextSave || Volatile.Read(ref _saves) >= savesMax)
-            return state;
+        if (!IsDue(state) || Volatile.Read(ref _savesOfWrites) >= SavesOfWritesMax) return state;
 
-        Interlocked.Increment(ref _saves);
-        scheduler.Post(() => _ = SaveAsync(id, state));
-        return state with { Snapshot = new(state.Highest, mark.ReplaceableFrom, scheduler.Now + PauseMin) };
+        Interlocked.Increment(ref _savesOfWrites);
+        Start(id, state, onEnd: () => Interlocked.Decrement(ref _savesOfWrites));
+        return Marked(state);
     }
 
-    private async Task SaveAsync(string id, CommittedState state)
+    /// <summary>An id that is only read gets no other chance, and would replay at each load.</summary>
+    /// <returns>The state, with a new mark if a save has begun or waits.</returns>
+    public CommittedState SaveAfterLoad(string id, CommittedState state)
+    {
+        if (!IsDue(state)) return state;
+
+        var mayWait = !isShortOfMemory();
+        lock (_waiting)
+        {
+            if (!mayWait) _waiting.Clear();
+            if (_savesOfLoads < SavesOfLoadsMax)
+            {
+                _savesOfLoads++;
+                Start(id, state, StartNext);
+            }
+            else if (mayWait && _waiting.Count < WaitingMax)
+            {
+                _waiting.Enqueue((id, state));
+            }
+            else
+            {
+                return state;
+            }
+        }
+
+        return Marked(state);
+    }
+
+    private bool IsDue(CommittedState state)
+    {
+        var mark = state.Snapshot;
+        return state.Numbering.CountTo(state.Highest) - state.Numbering.CountTo(mark.SequenceNr) >= Interval
+            && state.Highest >= mark.ReplaceableFrom && services.Scheduler.Now >= mark.NextSave;
+    }
+
+    private CommittedState Marked(CommittedState state) => state with
+    {
+        Snapshot = new(state.Highest, state.Snapshot.ReplaceableFrom, services.Scheduler.Now + PauseMin),
+    };
+
+    private void StartNext()
+    {
+        var mayWait = !isShortOfMemory();
+        lock (_waiting)
+        {
+            if (!mayWait) _waiting.Clear();
+            if (_waiting.TryDequeue(out var next)) Start(next.Id, next.State, StartNext);
+            else _savesOfLoads--;
+        }
+    }
+
+    private void Start(string id, CommittedState state, Action onEnd) =>
+        services.Scheduler.Post(() => _ = SaveAsync(id, state, onEnd));
+
+    private async Task SaveAsync(string id, CommittedState state, Action onEnd)
     {
         var (type, journal) = (services.Type, services.Journal);
         try
         {
             // An export drops labels, and a snapshot at an actor's event would then pass for the actor's.
-            var time = await services.HasAggregateWrittenAsync(id, state.Highest).ConfigureAwait(false)
+            // The read also keeps a state out of the log if its id was erased while it waited.
+            var isAtOwnEvent = await services.HasAggregateWrittenAsync(id, state.Highest, state.KnownOffset)
+                .ConfigureAwait(false);
+            var time = isAtOwnEvent
                 ? services.Scheduler.Clock.GetUtcNow().UtcDateTime
                 : new DateTime((long)SnapshotVerdict.Superseded, DateTimeKind.Utc);
             await services.Scheduler.Switch();
@@ -58,7 +116,8 @@ internal sealed class SnapshotWriter(StoringServices services)
             await journal.SendAsync(removal with { KnownOffset = state.KnownOffset }, actor: null, default)
                 .ConfigureAwait(false);
         }
-        catch (Exception e) when (e is RaftClientException or TimeoutException)
+        catch (Exception e) when (e is RaftClientException or TimeoutException or EventsLostException
+            or { InnerException: IdErasedException })
         {
             // The journal is away, or the id is erased. The next interval brings another snapshot.
         }
@@ -71,7 +130,7 @@ internal sealed class SnapshotWriter(StoringServices services)
         }
         finally
         {
-            Interlocked.Decrement(ref _saves);
+            onEnd();
         }
     }
 

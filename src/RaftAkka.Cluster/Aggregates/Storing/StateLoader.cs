@@ -6,11 +6,18 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
+/// <summary>The result of a load.</summary>
+/// <param name="State">A state that the journal has had.</param>
+/// <param name="IsConfirmed">Whether it has all events that were stored before the load began.</param>
+/// <param name="IsLocal">Whether all its events are from the local replica.</param>
+internal readonly record struct LoadedState(CommittedState State, bool IsConfirmed, bool IsLocal);
+
 /// <summary>Computes states, and chooses where each begins: at a snapshot, or at the first event.</summary>
 internal sealed class StateLoader(StoringServices services)
 {
     private AggregateType Type => services.Type;
 
+    /// <summary>Loads through the leader.</summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
     /// <param name="earlier">The outdated state that this instance has; null if it has none.</param>
@@ -47,51 +54,49 @@ internal sealed class StateLoader(StoringServices services)
     }
 
     /// <summary>
-    /// Loads a state for queries away from the aggregate's home: from this code's own snapshot, or from the
-    /// first event of a short history. It warns of nothing. The caller must notice an erase or a loss during
-    /// the load.
+    /// Loads a home's state from the local replica. A failure there proves nothing about the journal's latest
+    /// state, so only <see cref="LoadAsync"/> reports one.
+    /// </summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="ticket">As for <see cref="LoadAsync"/>, which may get it afterwards.</param>
+    /// <param name="mustBeCurrent">False if a write or a lookup will confirm the state.</param>
+    /// <returns>Null if the load must ask the leader.</returns>
+    public async ValueTask<LoadedState?> TryLoadLocalAsync(
+        string id, LoadLimiter.Ticket ticket, bool mustBeCurrent)
+    {
+        try
+        {
+            Type.RequireId(id);
+            var history = await History.TryOpenLocalAsync(services, id, ticket.ContinueAsync, mustBeCurrent)
+                .ConfigureAwait(false);
+            if (history is null) return null;
+
+            var loaded = await TryComputeAsync(history, ticket, copyBytesMax: null).ConfigureAwait(false);
+            if (loaded is not null) await history.RequireUnchangedAsync(snapshotNr: 0).ConfigureAwait(false);
+            return loaded;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Loads a state for queries away from the aggregate's home, and replays only a short history. The caller
+    /// must notice an erase or a loss during the load.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
     /// <param name="snapshotBytesMax">It reads no snapshot that is known to be larger.</param>
-    /// <returns>Null if the id has no such beginning.</returns>
-    public async Task<CommittedState?> TryLoadCopyAsync(
+    /// <returns>Null if the home must answer.</returns>
+    public async Task<LoadedState?> TryLoadCopyAsync(
         string id, LoadLimiter.Ticket ticket, long snapshotBytesMax)
     {
-        var history = await History.OpenAsync(services, id, ticket.ContinueAsync).ConfigureAwait(false);
-        if (history.IsEmpty) return await ReplayAllAsync(history).ConfigureAwait(false);
-
-        using (ticket)
-        {
-            var found = await FindSnapshotAsync(history, ticket, isCopy: true).ConfigureAwait(false);
-            if (await FindStartAsync(found).ConfigureAwait(false) is not var (start, after)
-                || after > history.Highest)
-                return null;
-
-            var first = after == (found.Header?.SequenceNr ?? 0) ? found.Events : null;
-            return await history.TryReplayAsync(
-                    start, after, history.Highest, first, StoringServices.CopyReplayBytesMax)
-                .ConfigureAwait(false) is { } value
-                ? history.StateOf(value, mark: default)
-                : null;
-        }
-
-        async Task<ReplayStart?> FindStartAsync(FoundSnapshot found)
-        {
-            var isShort = services.IsShort(history.Count);
-            if (found.Header is not { } header)
-                return isShort ? new(await history.NewInitialStateAsync().ConfigureAwait(false), 0) : null;
-            if (header.Chunks * JournalLimits.ChunkBytesMax > snapshotBytesMax) return null;
-
-            var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
-            if (snapshot.Stamp == services.Stamp && header.SequenceNr <= history.Highest)
-                return new(snapshot.ReadState(services), header.SequenceNr);
-
-            // Only the home judges a snapshot that an actor has left.
-            return isShort && !snapshot.AwaitsVerdict
-                ? await history.FindStartAsync().ConfigureAwait(false)
-                : null;
-        }
+        var history =
+            await History.TryOpenLocalAsync(services, id, ticket.ContinueAsync, mustBeCurrent: true)
+                .ConfigureAwait(false)
+            ?? await History.OpenAsync(services, id, ticket.ContinueAsync).ConfigureAwait(false);
+        return await TryComputeAsync(history, ticket, snapshotBytesMax).ConfigureAwait(false);
     }
 
     /// <summary>Where the replay to an earlier version begins.</summary>
@@ -131,14 +136,76 @@ internal sealed class StateLoader(StoringServices services)
         }
     }
 
+    // A server of 0.8.0 does not tell of a snapshot before the first event, which must stay.
+    private static SnapshotMark MarkWithoutSnapshot => new(0, ReplaceableFrom: 1, NextSave: default);
+
+    // An actor's snapshot stays, and so does that of another state which stands for deleted events.
+    private SnapshotMark MarkBefore(StoredSnapshot snapshot, bool isNeeded)
+    {
+        var label = snapshot.Stamp.Label;
+        var isReplaceable = label == Type.Label || (label != SnapshotLabel.None && !isNeeded);
+        return new SnapshotMark(0, snapshot.SequenceNr + (isReplaceable ? 0 : 1), NextSave: default);
+    }
+
+    // Begins at this code's own snapshot, or replays all events. Any other beginning takes a verdict or a
+    // warning, and so returns null.
+    private async ValueTask<LoadedState?> TryComputeAsync(
+        History history, LoadLimiter.Ticket ticket, long? copyBytesMax)
+    {
+        if (history.IsEmpty) return ResultOf(await ReplayAllAsync(history).ConfigureAwait(false));
+
+        var isCopy = copyBytesMax is not null;
+        using (ticket)
+        {
+            var found = await FindSnapshotAsync(history, ticket, isCopy).ConfigureAwait(false);
+            if (await FindStartAsync(found).ConfigureAwait(false) is not var ((start, after), mark)
+                || after > history.Highest)
+                return null;
+
+            var first = after == (found.Header?.SequenceNr ?? 0) ? found.Events : null;
+            var bytesMax = isCopy ? StoringServices.CopyReplayBytesMax : long.MaxValue;
+            return await history.TryReplayAsync(start, after, history.Highest, first, bytesMax)
+                .ConfigureAwait(false) is { } value
+                ? ResultOf(history.StateOf(value, mark))
+                : null;
+        }
+
+        LoadedState ResultOf(CommittedState state) => new(
+            state, history.Replica?.IsConfirmed ?? true, IsLocal: history.Replica?.HasAskedLeader == false);
+
+        async ValueTask<(ReplayStart, SnapshotMark)?> FindStartAsync(FoundSnapshot found)
+        {
+            var mayReplay = !isCopy || services.IsShort(history.Count);
+            if (found.Header is not { SequenceNr: var number } header)
+            {
+                if (!mayReplay) return null;
+
+                var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
+                return (new(initial, After: 0), MarkWithoutSnapshot);
+            }
+
+            if (header.Chunks * JournalLimits.ChunkBytesMax > copyBytesMax) return null;
+
+            // Only the leader's load of a home confirms that no event has come under such a snapshot.
+            if (number > history.Highest && history.Replica is not null) return null;
+
+            var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
+            var mark = MarkBefore(snapshot, isNeeded: false);
+            if (snapshot.Stamp == services.Stamp && number <= history.Highest)
+                return (new(snapshot.ReadState(services), number), mark with { SequenceNr = number });
+            if (!mayReplay || snapshot.AwaitsVerdict) return null;
+
+            var page = found.Events ?? await history.ReadPageAsync(number).ConfigureAwait(false);
+            return page.DeletedTo == 0 ? (await history.FindStartAsync().ConfigureAwait(false), mark) : null;
+        }
+    }
+
     // The id has no snapshot.
     private static async Task<CommittedState> ReplayAllAsync(History history, Page? first = null)
     {
         var initial = await history.NewInitialStateAsync().ConfigureAwait(false);
         var value = await history.ReplayAsync(initial, 0, history.Highest, first).ConfigureAwait(false);
-
-        // A server of 0.8.0 does not tell of a snapshot before the first event, which must stay.
-        return history.StateOf(value, new SnapshotMark(0, ReplaceableFrom: 1, NextSave: default));
+        return history.StateOf(value, MarkWithoutSnapshot);
     }
 
     private async Task<CommittedState> ReplayInPlaceOfAsync(
@@ -159,11 +226,18 @@ internal sealed class StateLoader(StoringServices services)
         History history, LoadLimiter.Ticket ticket, bool isCopy)
     {
         var (weight, events) = (0, 0L);
-        await ticket.WaitAsync(weight).ConfigureAwait(false);
+        await WaitAsync().ConfigureAwait(false);
         if (await TryFindAsync().ConfigureAwait(false) is { } first) return first;
 
-        await ticket.WaitAsync(weight, events).ConfigureAwait(false);
+        await WaitAsync().ConfigureAwait(false);
         return await history.FindSnapshotAsync().ConfigureAwait(false);
+
+        Task WaitAsync()
+        {
+            var start = ticket.WaitAsync(weight, events);
+            if (!start.IsCompleted) history.Replica?.DropNewest();
+            return start;
+        }
 
         // The stamp of a snapshot with chunks is not in this answer, so all events may be needed.
         async Task<FoundSnapshot?> TryFindAsync()
@@ -196,8 +270,7 @@ internal sealed class StateLoader(StoringServices services)
         if (label == Type.Label && !isNeeded && snapshot.Stamp.Code != services.Code)
             return await ComputeAfterOtherCodeAsync(history, snapshot, page, earlier).ConfigureAwait(false);
 
-        var isReplaceable = label == Type.Label || (label != SnapshotLabel.None && !isNeeded);
-        var mark = new SnapshotMark(0, isReplaceable ? number : number + 1, NextSave: default);
+        var mark = MarkBefore(snapshot, isNeeded);
         if ((label != Type.Label && !isNeeded) || ReadState(history.Id, snapshot, isNeeded) is not { } value)
             return await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false);
 
@@ -225,7 +298,7 @@ internal sealed class StateLoader(StoringServices services)
         // A snapshot beyond the last event is usually a rival's new one, so the load must begin again.
         if (number > history.Highest) await history.RequireUnchangedAsync(number).ConfigureAwait(false);
 
-        var mark = new SnapshotMark(0, ReplaceableFrom: number, NextSave: default);
+        var mark = MarkBefore(snapshot, isNeeded: false);
         try
         {
             return await ReplayInPlaceOfAsync(history, snapshot, mark).ConfigureAwait(false);

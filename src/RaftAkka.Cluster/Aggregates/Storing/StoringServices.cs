@@ -20,6 +20,9 @@ internal sealed record StoringServices(
 
     public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!, Warnings);
 
+    /// <summary>Null unless this instance has a journal server.</summary>
+    public ReplicaAccess? Replica { get; set; }
+
     /// <summary>The most events of a short history. Only tests change it.</summary>
     public long ShortHistoryMax { get; set; } = 500;
 
@@ -27,13 +30,16 @@ internal sealed record StoringServices(
     public bool IsShort(long events) => events <= ShortHistoryMax;
 
     /// <summary>Whether an aggregate, and no actor, has written an id's event with a number.</summary>
-    public async Task<bool> HasAggregateWrittenAsync(string id, long number)
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="number">The event's number.</param>
+    /// <param name="knownOffset">The read fails if the id was erased since, or the offset lost.</param>
+    public async Task<bool> HasAggregateWrittenAsync(string id, long number, long? knownOffset = null)
     {
         if (number == 0) return false;
 
         var name = Encoding.UTF8.GetBytes(Type.PersistenceIdOf(id));
-        var page = await Journal.QueryAsync(new ReadPage(Source.Id, name, number - 1, number), default)
-            .ConfigureAwait(false);
+        var read = new ReadPage(Source.Id, name, number - 1, number) { KnownOffset = knownOffset };
+        var page = await Journal.QueryAsync(read, default).ConfigureAwait(false);
         foreach (var (_, record) in page.ReadItems()) return EventCodec.IsOfAggregate(record.Span);
         return false;
     }

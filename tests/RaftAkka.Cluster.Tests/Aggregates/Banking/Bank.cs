@@ -3,6 +3,7 @@ using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.TestKit;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
@@ -31,13 +32,14 @@ internal sealed class Bank : IBankNetwork, IBankServices
     private readonly FraudCheck _provider;
     private readonly BankCustomers _customers;
     private readonly List<BankInstance> _running = [];
+    private readonly SimulatedCluster<BankJournal> _cluster;
     private SimulatedUser? _world;
 
     public Bank(
         SimulatedCluster<BankJournal> cluster, VirtualInstance instance, BankWeather weather, DeliveryBug bug,
         HashSet<string> seen)
     {
-        _weather = weather;
+        (_cluster, _weather) = (cluster, weather);
         var options = new AggregateOptions("account") { CallTimeout = TimeSpan.FromSeconds(1.5) };
         if (weather.IsOperated)
         {
@@ -121,12 +123,18 @@ internal sealed class Bank : IBankNetwork, IBankServices
         {
             var clock = new SkewedClock(user.Clock) { Skew = TimeSpan.FromSeconds(user.Pick(SkewSeconds)) };
             var instance = new BankInstance(_setup, user.Client, clock, user.Random);
+            var server = user.Pick<SimulatedServer>([.. _cluster.World.Servers]);
+            var replica = new SimulatedReplica(instance.Services, server, Judge.Seen);
             _running.Add(instance);
             using var keepAlive = _weather.IsStormy ? null : CalmSeed.KeepConnections(user);
             do
             {
                 await user.DelayAsync(Tick);
                 Judge.Delays?.Check();
+                replica.Tick();
+
+                // Idle accounts leave the memory, so that they load again.
+                if (user.Random.Next(4) == 0) instance.Shard.Tick(isShortOfMemory: true);
             }
             while (!IsOver() && !(_weather.IsStormy && faultsEnd is null && user.Random.Next(60) == 0));
 

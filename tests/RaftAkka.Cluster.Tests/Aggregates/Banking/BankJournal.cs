@@ -1,6 +1,7 @@
 using RaftAkka.Cluster.Aggregates.Naming;
 using RaftAkka.Cluster.Tests.Together;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
@@ -11,13 +12,23 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 /// The journal's machine with two more commands, a backup and a restore. So a restore happens under living
 /// instances. The judge hears of each command when the first server applies it.
 /// </summary>
-internal sealed class BankJournal(Func<BankJudge> judge, DeliveryBug bug) : WrappedJournal
+internal sealed class BankJournal(Func<BankJudge> judge, DeliveryBug bug) : WrappedJournal, ILocalJournal
 {
     public const byte Backup = (byte)'b', Restore = (byte)'r';
 
     private static readonly byte[] FirstStart = new ChangeCatalog(CatalogEntry.Encode(
         [new AggregateEntry("virtual", nameof(Account), null, "account", "account-", "account").ToEntry()]))
         .Encode();
+
+    private Func<IStateView?>? _tryOpen;
+
+    public ReplicaFeed Feed => Machine.Feed!;
+
+    public long? LastOffset => ((IJournalEnd)Machine).LastOffset;
+
+    public void OfferViews(Func<IStateView?> tryOpen) => Feed.Views.Offer(_tryOpen = tryOpen);
+
+    public IStateView? TryOpenView() => _tryOpen?.Invoke();
 
     public override ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
         bug.InAnswer(query, Machine.Query(query, view));

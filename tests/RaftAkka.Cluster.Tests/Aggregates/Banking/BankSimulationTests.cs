@@ -34,7 +34,7 @@ public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
                 "credit", "refund", "interest", "failed check", "erase", "own erase", "refused erase",
                 "erased sender", "undone erase", "ParkAfterErase", "DoneWithoutAnswer", "repeated charge",
             ];
-        Assert.Empty(wanted.Except(_seen));
+        Assert.Empty(wanted.Append(SimulatedReplica.LaggingLoad).Except(_seen));
     }
 
     // Its seeds follow those of the test above.
@@ -46,7 +46,7 @@ public sealed class BankSimulationTests(ITestOutputHelper output) : IDisposable
 
         output.WriteLine($"{report}; {string.Join(", ", _seen.Order())}");
         string[] wanted = ["credit", "erase", "paced", "Begin", "Park", "Retry", "paused"];
-        Assert.Empty(wanted.Except(_seen));
+        Assert.Empty(wanted.Append(SimulatedReplica.LaggingLoad).Except(_seen));
     }
 
     [Theory]

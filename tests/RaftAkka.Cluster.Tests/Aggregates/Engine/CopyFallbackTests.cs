@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Cluster.Aggregates.Copies;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Snapshots;
@@ -86,14 +87,16 @@ public sealed class CopyFallbackTests : CopyTest
     }
 
     [Fact]
-    public void A_copy_replays_a_short_history_whose_snapshot_is_of_another_build()
+    public void A_copy_replays_a_short_history_whose_snapshot_is_of_another_build_and_saves_its_own()
     {
         AddEach("a", "b", "c", "d");
         StartReader<LoudCart>();
 
         var requests = RequestsOf(() => Assert.Equal(["A", "B", "C", "D"], FromCopy()));
 
-        Assert.Equal("ReadOutcomes FindSnapshot FindSnapshot ReadPage", requests);
+        Assert.Equal(
+            "ReadOutcomes FindSnapshot FindSnapshot ReadPage ReadPage StoreSnapshot RemoveSnapshots",
+            requests);
     }
 
     [Theory]

@@ -2,8 +2,11 @@ using System.Collections.Immutable;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Calling;
 using RaftAkka.Cluster.Aggregates.Copies;
+using RaftAkka.Cluster.Aggregates.Deciding;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Storage;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Server.Reads;
 using RaftAkka.Typed;
 
@@ -12,12 +15,13 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 /// <summary>Adds an instance with a replica, which reads while the test's shard is the home.</summary>
 public abstract class CopyTest : CartTest
 {
-    private readonly LaggingReplica _replica = new();
+    private readonly LaggingReplica _replica;
     private AggregateCaller _reader = null!;
 
     protected CopyTest()
     {
-        Journal.Feed.Watch(_replica);
+        Replica = new FrozenViews(BeforeLocalRead);
+        Journal.Feed.Watch(_replica = new LaggingReplica(Replica.Views));
         StartReader<Cart>();
         Clock.CreateTimer(_ => Local.Tick(), null, Seconds(0.25), Seconds(0.25));
         OnTheWay = request =>
@@ -41,8 +45,19 @@ public abstract class CopyTest : CartTest
     private protected bool Lags
     {
         get => _replica.Lags;
-        set => _replica.Lags = value;
+        set
+        {
+            if (value && !Lags) Replica.State = CaptureState();
+            _replica.Lags = value;
+        }
     }
+
+    /// <summary>Only services that have got it with <see cref="GiveReplica"/> load from it.</summary>
+    private protected FrozenViews Replica { get; }
+
+    private protected bool IsReadable { get; set; } = true;
+
+    private protected int LocalReads { get; private set; }
 
     private protected bool HasLeader { get; set; } = true;
 
@@ -53,6 +68,9 @@ public abstract class CopyTest : CartTest
         _reader = NewCaller(services, () => MayHost);
         _reader.Local = new(services, table, new ReadRounds(StartBarrier, services.Scheduler, table.Gate));
     }
+
+    private protected void GiveReplica(EngineServices services) =>
+        services.Storing.Replica = new(services.Storing, Replica.Views, Local.Rounds);
 
     private protected Task<T> AskHere<T>(
         IQuery<T> query, string id = "ann", CancellationToken token = default) =>
@@ -79,6 +97,18 @@ public abstract class CopyTest : CartTest
         return items;
     }
 
+    private void BeforeLocalRead(FrozenViews replica)
+    {
+        LocalReads++;
+        if (!Lags) replica.State = IsReadable ? CaptureState() : null;
+    }
+
+    private IStateView CaptureState()
+    {
+        Journal.Machine.EndBatch(default);
+        return Journal.OpenView();
+    }
+
     private void StartBarrier(IBarrierWaiter waiter)
     {
         Barriers.Add(waiter);
@@ -86,7 +116,7 @@ public abstract class CopyTest : CartTest
         if (!Lags) waiter.OnEnd(HasLeader);
     }
 
-    private sealed class LaggingReplica : IReplicaWatcher
+    private sealed class LaggingReplica(ReplicaViews views) : IReplicaWatcher
     {
         private readonly Queue<Action> _missed = new();
 
@@ -110,7 +140,11 @@ public abstract class CopyTest : CartTest
             Apply(() => Table.OnChanged(name));
         }
 
-        public void OnAllChanged() => Apply(Table.OnAllChanged);
+        public void OnAllChanged() => Apply(() =>
+        {
+            views.OnReplaced();
+            Table.OnAllChanged();
+        });
 
         private void Apply(Action change)
         {

@@ -3,9 +3,11 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Sharding;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.JournalTesting;
+using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -99,6 +101,30 @@ public sealed class HostedCopyTests : IAsyncLifetime, IDisposable
         await _instances[0].DisposeAsync();
         await StartAsync(0, [server], "data");
         Assert.Equal("ann", (await LookAsync(0)).Guests);
+    }
+
+    [Fact]
+    public async Task A_real_replica_serves_loads_and_a_purge_ends_among_them()
+    {
+        await StartAsync(0, [_servers[0]], "data");
+        await BookAsync("ann");
+        await Halls(0).ExecuteAsync("side", new Book("bea"));
+        await Halls(0).EraseAsync("side");
+        var services = (await _instances[0].Services.GetRequiredService<AggregateHost>().Regions)
+            [typeof(Hall)].Services;
+        await LoadLocallyAsync();
+
+        var purge = RaftPersistence.Get(_instances[0].System).PurgeAsync();
+        await Within.Eventually("the purge ends", LoadLocallyAsync, _ => purge.IsCompleted);
+
+        await purge;
+        var loaded = await LoadLocallyAsync();
+        Assert.Equal((1, 1), (loaded!.Value.State.Revision, loaded.Value.State.Highest));
+
+        Task<LoadedState?> LoadLocallyAsync() => Within.Eventually(
+            "the replica serves a load",
+            () => services.Loader.TryLoadLocalAsync("main", new(services.Instance.Loads), true).AsTask(),
+            state => state is { IsLocal: true });
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

@@ -2,6 +2,7 @@ using System.Globalization;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.TestKit;
+using RaftAkka.TestKit.Worlds;
 using Xunit.Abstractions;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
@@ -30,6 +31,7 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
             "erase", "restore", "jump", "message", "reminder", "shared write", "Refused", "KeyReused",
             "Faulted", "OutcomeUnknown", nameof(WriterConflict), nameof(HistoryLost), nameof(HistoryErased),
             nameof(CommandAlreadyStored), nameof(StoreSnapshot), "local answer", "sent home",
+            SimulatedReplica.LaggingLoad,
         ];
         Assert.Empty(wanted.Except(_seen));
     }
@@ -45,6 +47,7 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
     [InlineData(PlantedBug.SkipsBarrier, 1, DiaryJudge.IsNeverStale)]
     [InlineData(PlantedBug.CopyOutlivesErase, 1, DiaryJudge.IsNeverStale)]
     [InlineData(PlantedBug.CopyOutlivesRestore, 1, DiaryJudge.IsNeverStale)]
+    [InlineData(PlantedBug.TrustsLocalLoad, 1, DiaryJudge.IsNeverStale)]
     public void The_judge_finds_a_bug_against_each_rule(
         PlantedBug bug, int firstSeed, params string[] promises)
     {
@@ -62,7 +65,11 @@ public sealed class AggregateSimulationTests(ITestOutputHelper output) : IDispos
         {
             var copies = new RivalCopies(_instance);
             _judge = new DiaryJudge(cluster.Require, _instance.Payloads) { Seen = _seen };
-            cluster.AddUsers(2, copies.RunAsync);
+            cluster.AddUsers(2, user => copies.RunAsync(
+                user, home => new(home, user.Pick<SimulatedServer>([.. cluster.World.Servers]), _seen)
+                {
+                    SkipsBarrier = bug == PlantedBug.TrustsLocalLoad,
+                }));
             cluster.AddUsers(1, copies.DeliverAsync);
             cluster.AddUsers(4, new DiaryUsers(cluster, _judge, copies).CallAsync);
             cluster.AddUsers(1, DiaryUsers.OperateAsync);

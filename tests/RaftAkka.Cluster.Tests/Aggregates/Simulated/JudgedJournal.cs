@@ -10,17 +10,24 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
 /// The journal's machine with three more commands: a backup, a restore, and a jump of the time past all
 /// expiries. The judge hears of each command when the first server applies it.
 /// </summary>
-internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : IDiskStateMachine
+internal sealed class JudgedJournal(Func<DiaryJudge> judge, PlantedBug bug) : IDiskStateMachine, ILocalJournal
 {
     public const byte Backup = (byte)'b', Restore = (byte)'r', Jump = (byte)'j';
 
     private readonly JournalMachine _machine = new() { Feed = new ReplicaFeed() };
     private IStateWriter _state = null!;
+    private Func<IStateView?>? _tryOpen;
 
     public ReplicaFeed Feed => _machine.Feed!;
 
     /// <summary>Whether a command has failed after the feed, but before the judge, heard of it.</summary>
     public bool IsAheadOfJudge { get; private set; }
+
+    public long? LastOffset => ((IJournalEnd)_machine).LastOffset;
+
+    public void OfferViews(Func<IStateView?> tryOpen) => Feed.Views.Offer(_tryOpen = tryOpen);
+
+    public IStateView? TryOpenView() => _tryOpen?.Invoke();
 
     public IStorageEngine CreateEngine(string directory) => _machine.CreateEngine(directory);
 

@@ -22,6 +22,7 @@ public enum PlantedBug
     SkipsBarrier,
     CopyOutlivesErase,
     CopyOutlivesRestore,
+    TrustsLocalLoad,
 }
 
 internal static class PlantedBugs

@@ -1,11 +1,10 @@
-using Akka.Actor;
 using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Cluster.Aggregates.Copies;
+using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Server.Reads;
 using RaftAkka.TestKit;
-using RaftAkka.TestKit.Users;
 using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Simulated;
@@ -62,24 +61,25 @@ internal sealed class ReplicaReaders(
     }
 
     private static JudgedJournal JournalOf(SimulatedServer server) =>
-        (JudgedJournal)((ObservedMachine)server.Machine).Inner;
+        (JudgedJournal)SimulatedReplica.JournalOf(server);
 
     private LocalQueries NewCopies(SimulatedUser user, SimulatedServer server, JudgedJournal journal)
     {
         var services = homes.ServicesOf(user);
         var table = new CopyTable(services.Scheduler, bytesMax: user.Pick(4 << 10, 1 << 20));
         journal.Feed.Watch(new ForgetfulWatcher(table, bug));
-        return new(services, table, new ReadRounds(StartBarrier, services.Scheduler, table.Gate));
+        var rounds = new ReadRounds(StartBarrier, services.Scheduler, table.Gate);
+
+        // Otherwise its role is limited to some ids, and it loads through the leader.
+        if (user.Random.Next(4) > 0)
+            services.Storing.Replica = new(services.Storing, journal.Feed.Views, rounds);
+        return new(services, table, rounds);
 
         void StartBarrier(IBarrierWaiter waiter)
         {
-            if (bug != PlantedBug.SkipsBarrier && server.Receiver(forPeers: true) is var (host, actor)
-                && JournalOf(server) == journal)
-            {
-                var provider = ((ExtendedActorSystem)host.System).Provider;
-                host.Run(new LocalBarrier(provider, actor, waiter).Send);
+            if (bug != PlantedBug.SkipsBarrier && JournalOf(server) == journal
+                && SimulatedReplica.TryStartBarrier(server, waiter))
                 return;
-            }
 
             waiter.OnBegin();
             waiter.OnEnd(hasPassed: bug == PlantedBug.SkipsBarrier);

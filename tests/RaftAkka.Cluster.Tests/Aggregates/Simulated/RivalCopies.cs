@@ -30,14 +30,19 @@ internal sealed class RivalCopies(VirtualInstance instance)
     private readonly HashSet<AggregateShard> _crashed = [];
 
     /// <summary>One life of a copy, until it crashes or hands its shard over.</summary>
-    public async Task RunAsync(SimulatedUser user)
+    /// <param name="user">Its clock and client.</param>
+    /// <param name="addReplica">Three of four lives have a server in their process.</param>
+    public async Task RunAsync(SimulatedUser user, Func<EngineServices, SimulatedReplica> addReplica)
     {
-        var shard = new AggregateShard(ServicesOf(user));
+        var services = ServicesOf(user);
+        var replica = user.Random.Next(4) > 0 ? addReplica(services) : null;
+        var shard = new AggregateShard(services);
         _running.Add(shard);
         for (var ticks = user.Random.Next(1, 40); ticks > 0; ticks--)
         {
             await user.DelayAsync(Tick);
-            shard.Tick(isShortOfMemory: user.Random.Next(8) == 0);
+            shard.Tick(isShortOfMemory: user.Random.Next(replica is null ? 8 : 2) == 0);
+            replica?.Tick();
         }
 
         if (user.Random.Next(2) == 0) _crashed.Add(shard);

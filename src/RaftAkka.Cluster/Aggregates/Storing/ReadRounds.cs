@@ -1,16 +1,17 @@
+using System.Runtime.CompilerServices;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Server.Reads;
 
-namespace RaftAkka.Cluster.Aggregates.Copies;
+namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Lets the queries of one instance share the barriers of its replica, one at a time. After a barrier that is
-/// refused or late, the replica counts as lagging, and no query waits for it until a probe passes in time.
-/// The clock only decides who answers, never whether a state is current.
+/// Lets the queries and loads of one instance share the barriers of its replica, one at a time. After a
+/// barrier that is refused or late, the replica counts as lagging, and none waits for it until a probe passes
+/// in time. The clock only decides who answers, never whether a state is current.
 /// </summary>
 /// <param name="startBarrier">Starts a <see cref="LocalBarrier"/>, perhaps on the calling thread.</param>
 /// <param name="scheduler">Has the time.</param>
-/// <param name="gate">That of the <see cref="CopyTable"/>.</param>
+/// <param name="gate">That of the table of copies.</param>
 internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkScheduler scheduler, Lock gate)
 {
     /// <summary>A barrier is late after this time, which is also the pause between two probes.</summary>
@@ -20,7 +21,15 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
     private Round? _next;
     private Round? _started;
     private TimeSpan _lastBegin;
-    private bool _lags;
+    private volatile bool _lags;
+
+    public bool Lags => _lags;
+
+    /// <summary>
+    /// Await it outside the gate. It continues on a work item of its own, and says whether a round has passed
+    /// that began after the call.
+    /// </summary>
+    public Passing PassAsync() => new(this);
 
     /// <summary>Whether a query should wait. Call it under the gate, and then <see cref="Start"/>.</summary>
     public bool TryUse()
@@ -58,6 +67,17 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
         if (_started is not null && _started != _next && scheduler.Now - _lastBegin >= Timeout) Fail();
     }
 
+    private void Await(Passing passing, Action continuation)
+    {
+        lock (gate)
+        {
+            if (TryUse()) passing.Round = Join(() => scheduler.Post(continuation));
+            else scheduler.Post(continuation);
+        }
+
+        Start();
+    }
+
     private void OnBegin()
     {
         lock (gate) (_next, _lastBegin) = (null, scheduler.Now);
@@ -89,6 +109,21 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
         (_started, _next, _lags) = (null, null, true);
         started?.End(hasPassed: false);
         next?.End(hasPassed: false);
+    }
+
+    /// <summary>The awaiter of <see cref="PassAsync"/>.</summary>
+    public sealed class Passing(ReadRounds rounds) : INotifyCompletion
+    {
+        public bool IsCompleted => false;
+
+        /// <summary>Null if the replica lags.</summary>
+        public Round? Round { get; set; }
+
+        public Passing GetAwaiter() => this;
+
+        public bool GetResult() => Round?.HasPassed == true;
+
+        public void OnCompleted(Action continuation) => rounds.Await(this, continuation);
     }
 
     /// <summary>One barrier, and the readers that had arrived before it began.</summary>

@@ -1,0 +1,49 @@
+using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Storage;
+
+namespace RaftAkka.Cluster.Aggregates.Storing;
+
+/// <summary>Decides whether a load of one class may read the local replica, and when. Thread-safe.</summary>
+internal sealed class ReplicaAccess(StoringServices services, ReplicaViews views, ReadRounds rounds)
+{
+    /// <summary>
+    /// A load that is confirmed later needs no round of its own if one has begun within this time, and has
+    /// passed. So a replica that has fallen behind costs conflicts only briefly.
+    /// </summary>
+    public static readonly TimeSpan LagMax = TimeSpan.FromSeconds(1);
+
+    private readonly ReadPermission _permission = new(services);
+    private volatile PassedRound? _lastRound;
+
+    /// <summary>With a reader, it continues where the application's code may run.</summary>
+    /// <param name="name">The persistence id.</param>
+    /// <param name="mustBeCurrent">False if a write or a lookup will confirm the state.</param>
+    /// <returns>Null if the load must ask the leader.</returns>
+    public async ValueTask<ReplicaReader?> TryOpenAsync(byte[] name, bool mustBeCurrent)
+    {
+        if (!await _permission.IsGivenAsync().ConfigureAwait(false)) return null;
+
+        var (epoch, began) = (views.Epoch, services.Scheduler.Now);
+        if (!mustBeCurrent && !rounds.Lags && _lastRound is { } last && last.Epoch == epoch
+            && began - last.Began < LagMax)
+        {
+            await services.Scheduler.Switch();
+            if (views.TryReadStart(epoch, name) is not { } early) return null;
+            if (NeedsNoRound(early)) return new(views, epoch, services.Journal, early, isConfirmed: false);
+        }
+
+        if (!await rounds.PassAsync()) return null;
+
+        _lastRound = new(epoch, began);
+        return views.TryReadStart(epoch, name) is { } start
+            ? new(views, epoch, services.Journal, start, isConfirmed: true)
+            : null;
+    }
+
+    // A write confirms events, but would not notice that the replica lacks an actor's last snapshot. And an
+    // id without events does not stay in memory, so its last decision may be only milliseconds old.
+    private static bool NeedsNoRound(HistoryStart start) =>
+        start.HasOnlyDecisions && start.Status is { Highest: > 0 } or { Revision: 0 };
+
+    private sealed record PassedRound(long Epoch, TimeSpan Began);
+}
