@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.Benchmarks.Serving;
 /// <summary>The CPU time of processes and their children since its creation, in % of a core.</summary>
 internal sealed class CpuShare(int[] processes)
 {
-    private const string CompilerThread = ".NET Tiered Com";
+    private const string CompilerThread = ".NET Tiered JIT";
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly double _all = processes.Sum(SecondsOfTree);

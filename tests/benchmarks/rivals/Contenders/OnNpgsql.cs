@@ -24,10 +24,7 @@ internal class OnNpgsql : IContender
     private NpgsqlDataSource? _database;
 
     public IReadOnlyList<string> Tunings { get; } =
-    [
-        "Maximum Pool Size=10", "Maximum Pool Size=3", "Maximum Pool Size=20", "Maximum Pool Size=43",
-        "Maximum Pool Size=2;Multiplexing=true", "Maximum Pool Size=10;Multiplexing=true",
-    ];
+        ["Maximum Pool Size=10", "Maximum Pool Size=3", "Maximum Pool Size=20", "Maximum Pool Size=43"];
 
     protected NpgsqlDataSource Database => _database!;
 
