@@ -16,6 +16,7 @@ const loads = {
   'reads': 'Reads',
   'single-reads': 'Reads, one caller',
   'single-writes': 'Writes, one caller',
+  'cold-writes': 'First write to an idle id',
   'cold-reads': 'First read of an idle id',
 };
 

@@ -14,8 +14,8 @@ const string Usage = """
       application-sql [ROUNDS] [--loads LOAD,...] [--turn SECONDS] [--warm-ups MAX] [NAME[=DIR] NAME[=DIR]...]
                                 the service in rivals/: the first contender beside each other; DIR has
                                 another build of it (default: 9 --turn 3 --warm-ups 30 aggregates npgsql);
-                                the loads are writes, reads, mixed, one-id, single-writes, single-reads and
-                                cold-reads (default: all); aggregates+secret has TLS from a secret
+                                the loads are writes, reads, mixed, one-id, single-writes, single-reads,
+                                cold-writes and cold-reads (default: all); aggregates+secret has TLS
       aggregate-keys [KEYS]     its aggregates' writes with so many stored keys (default: 10000000)
       aggregate-messages [ROUNDS]
                                 messages a second between its aggregates (default: 5)

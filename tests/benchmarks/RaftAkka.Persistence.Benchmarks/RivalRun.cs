@@ -94,25 +94,35 @@ internal sealed class RivalRun(CounterService service, RivalPlan plan, Action<st
                 foreach (var run in runs) await run.MeasureTurnAsync(load);
         }
 
-        if (plan.HasColdReads) await TakeColdTurnsAsync(runs, plan.Rounds);
+        if (plan.ColdLoads is not []) await TakeColdTurnsAsync(runs, plan);
         foreach (var run in runs) await run._callers.ReadAllAsync();
         Console.Error.WriteLine("Each counter has exactly its acknowledged additions.");
     }
 
-    private static async Task TakeColdTurnsAsync(List<RivalRun> runs, int rounds)
+    private static async Task TakeColdTurnsAsync(List<RivalRun> runs, RivalPlan plan)
     {
-        const int WarmUps = 3;
-        foreach (var run in runs)
-        {
-            await run._callers.FillColdAsync(WarmUps + rounds);
-            await run.ChooseTuningAsync(CounterLoad.Reads);
-        }
+        const int WarmUps = 4;
+        var count = plan.ColdLoads.Length * (WarmUps + plan.Rounds) * ColdCounters;
+        var coolDowns = new List<Task>();
+        foreach (var run in runs) coolDowns.Add(Task.Delay(await run.FillColdAsync(count)));
+        await Task.WhenAll(coolDowns);
 
-        await Task.Delay(CoolDown);
-        for (var round = -WarmUps; round < rounds; round++, runs.Reverse())
-            foreach (var run in runs)
-                if (round < 0) await run._callers.ReadColdAsync();
-                else await run.MeasureAsync(RivalPlan.ColdReads, run._callers.ReadColdAsync);
+        foreach (var load in plan.ColdLoads)
+        {
+            foreach (var run in runs) await run.ChooseTuningAsync(load);
+            for (var round = -WarmUps; round < plan.Rounds; round++, runs.Reverse())
+                foreach (var run in runs)
+                    if (round < 0) await run._callers.SendColdAsync(load);
+                    else await run.MeasureAsync(load.Name, () => run._callers.SendColdAsync(load));
+        }
+    }
+
+    /// <returns>The time until no instance has those counters in memory.</returns>
+    private async Task<TimeSpan> FillColdAsync(int count)
+    {
+        var isDirect = service.Contender is { Name: "aggregates", HasSecret: false };
+        await (isDirect ? KeyFill.AddColdAsync(service.Servers, count) : _callers.FillColdAsync(count));
+        return isDirect || service.Contender!.NeedsPostgres ? TimeSpan.Zero : CoolDown;
     }
 
     private async Task PrepareAsync(CounterLoad load)

@@ -9,13 +9,12 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
     public const int Counters = 10_000;
     public const int ConnectionsMax = 128;
 
-    /// <summary>The number of further counters that one turn of cold reads uses.</summary>
+    /// <summary>The number of further counters that one turn of a cold load uses.</summary>
     public const int ColdCounters = 4000;
 
     private readonly int[] _sent = new int[Counters];
     private readonly int[] _acknowledged = new int[Counters];
-    private int _coldWritten;
-    private int _coldRead;
+    private int _coldUsed;
     private int _loads;
 
     /// <summary>Writes each counter once. Some writes are sent twice, and must count once.</summary>
@@ -28,21 +27,21 @@ internal sealed class CounterCallers(IPEndPoint[] instances)
         _acknowledged[counter]++;
     });
 
-    /// <summary>Writes further counters once, for so many calls of <see cref="ReadColdAsync"/>.</summary>
-    public Task FillColdAsync(int turns) => ForEachAsync(
-        turns * ColdCounters,
-        (connection, _) => connection.AddAsync(Counters + Interlocked.Increment(ref _coldWritten), NewKey()));
+    /// <summary>Writes so many further counters once, for <see cref="SendColdAsync"/>.</summary>
+    public Task FillColdAsync(int count) =>
+        ForEachAsync(count, (connection, number) => connection.AddAsync(Counters + number, NewKey()));
 
-    /// <summary>Reads some of those counters, each for the first time, and at one instance.</summary>
+    /// <summary>Reads or writes some of those counters, each for the first time.</summary>
     /// <returns>The latencies, in ms.</returns>
-    public async Task<List<double>> ReadColdAsync()
+    public async Task<List<double>> SendColdAsync(CounterLoad load)
     {
-        var latencies = new double[ColdCounters];
+        var (latencies, first) = (new double[ColdCounters], Counters + _coldUsed);
+        _coldUsed += ColdCounters;
         await ForEachAsync(ColdCounters, async (connection, number) =>
         {
-            var counter = Counters + Interlocked.Increment(ref _coldRead);
-            var began = Stopwatch.GetTimestamp();
-            Check(counter, await connection.ReadAsync(counter), least: 1, most: 1);
+            var (counter, began) = (first + number, Stopwatch.GetTimestamp());
+            if (load.WriteShare == 0) Check(counter, await connection.ReadAsync(counter), least: 1, most: 1);
+            else Check(counter, await connection.AddAsync(counter, NewKey()), least: 2, most: 2);
             latencies[number] = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         });
         return [.. latencies];

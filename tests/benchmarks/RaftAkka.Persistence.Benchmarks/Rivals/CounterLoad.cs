@@ -24,4 +24,8 @@ internal sealed record CounterLoad(string Name, double WriteShare, int Ids, int 
         Writes with { Name = "single-writes", Connections = 1 },
         Reads with { Name = "single-reads", Connections = 1 },
     ];
+
+    /// <summary>Each request of these goes to a further counter, which no instance has in memory.</summary>
+    public static IReadOnlyList<CounterLoad> Cold { get; } =
+        [Writes with { Name = "cold-writes" }, Reads with { Name = "cold-reads" }];
 }

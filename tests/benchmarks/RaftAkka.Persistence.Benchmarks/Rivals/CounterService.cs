@@ -21,6 +21,9 @@ internal sealed class CounterService : IDisposable
     private readonly IPEndPoint[] _ports =
         [.. FreePorts.Find(6).Select(port => new IPEndPoint(IPAddress.Loopback, port))];
 
+    /// <summary>Null before the start.</summary>
+    public Contender? Contender { get; private set; }
+
     public IPEndPoint[] Addresses => _ports[..3];
 
     /// <summary>The addresses of Raft's servers.</summary>
@@ -34,6 +37,7 @@ internal sealed class CounterService : IDisposable
 
     public async Task StartAsync(Contender contender)
     {
+        Contender = contender;
         if (contender.NeedsPostgres) await _postgres.StartAsync();
 
         for (var number = 0; number < Addresses.Length; number++) Start(number, contender);

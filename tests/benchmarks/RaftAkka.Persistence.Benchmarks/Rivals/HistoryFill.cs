@@ -28,7 +28,7 @@ internal sealed class HistoryFill(JournalClient journal, int counters)
         await fill.AddEventsAsync(events - 1);
         callers.OnAddedToEach(events - 1);
 
-        // Only the home saves a snapshot, and a read of a short history would not go there.
+        // A write makes the home load the history, and save its snapshot.
         await callers.SendAsync(CounterLoad.Writes with { Ids = 1, Connections = 1 }, TimeSpan.Zero);
         var (header, bytes) = await fill.AwaitFirstSnapshotAsync(events);
         var (number, ticks, _, _) = header!.Value;

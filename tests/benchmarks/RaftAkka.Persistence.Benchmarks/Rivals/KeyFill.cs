@@ -34,16 +34,38 @@ internal static class KeyFill
         }
     }
 
+    /// <summary>Gives further counters one addition each. No instance then has them in memory.</summary>
+    public static async Task AddColdAsync(string[] servers, int count)
+    {
+        await using var journal = new ServiceJournal(servers);
+        var page = await journal.Client.ReadAsync(Source.Id, IdOf(0), 0, 1, default);
+        var (_, first) = page.ReadItems().First();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = CounterCallers.ConnectionsMax };
+        await Parallel.ForAsync(0, count, options, (number, token) => WriteAsync(
+            journal.Client, IdOf(CounterCallers.Counters + number), revision: 0, highest: 0, page.LastOffset,
+            Copy(EventFields.OfRecord(first.Span, out _), highest: 0, count: 1), token));
+    }
+
+    private static byte[] IdOf(int counter) => Encoding.UTF8.GetBytes($"counter-c{counter}");
+
     private static async ValueTask AddAsync(
         JournalClient journal, int counter, int count, CancellationToken token)
     {
-        var id = Encoding.UTF8.GetBytes($"counter-c{counter}");
+        var id = IdOf(counter);
         var status = await journal.QueryAsync(new ReadOutcomes(id, []), token);
         var (_, first) = (await journal.ReadAsync(Source.Id, id, 0, 1, token)).ReadItems().First();
         var decisions = Copy(EventFields.OfRecord(first.Span, out _), status.Highest, count);
-        var write = new StoreDecisions(id, status.Revision, status.Highest, decisions)
+        await WriteAsync(
+            journal, id, status.Revision, status.Highest, status.Gaps.LastOffset, decisions, token);
+    }
+
+    private static async ValueTask WriteAsync(
+        JournalClient journal, byte[] id, long revision, long highest, long knownOffset, byte[] decisions,
+        CancellationToken token)
+    {
+        var write = new StoreDecisions(id, revision, highest, decisions)
         {
-            KnownOffset = status.Gaps.LastOffset,
+            KnownOffset = knownOffset,
             Retention = TimeSpan.TicksPerDay,
         };
         if (await journal.SendAsync(write, actor: null, token) is not Done and var reply)

@@ -5,10 +5,8 @@ namespace RaftAkka.Persistence.Benchmarks.Rivals;
 /// <summary>What a run of <c>application-sql</c> measures, and for how long.</summary>
 internal sealed record RivalPlan
 {
-    /// <summary>The name of the first reads of ids that have left the memory.</summary>
-    public const string ColdReads = "cold-reads";
-
-    private static readonly string[] AllLoads = [.. CounterLoad.All.Select(load => load.Name), ColdReads];
+    private static readonly string[] AllLoads =
+        [.. CounterLoad.All.Concat(CounterLoad.Cold).Select(load => load.Name)];
 
     public int Rounds { get; private init; } = 9;
 
@@ -20,7 +18,7 @@ internal sealed record RivalPlan
 
     public CounterLoad[] Loads => [.. CounterLoad.All.Where(load => LoadNames.Contains(load.Name))];
 
-    public bool HasColdReads => LoadNames.Contains(ColdReads);
+    public CounterLoad[] ColdLoads => [.. CounterLoad.Cold.Where(load => LoadNames.Contains(load.Name))];
 
     private string[] LoadNames { get; init; } = AllLoads;
 
