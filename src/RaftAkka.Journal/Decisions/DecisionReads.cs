@@ -39,7 +39,7 @@ internal static class DecisionReads
         };
         return new HistoryStart(
             AfterErases(status, view, id, mark, hasNumbering: counters.HasCatalog), newest,
-            HasOnlyDecisions: head.DecidedThrough == highest && !status.HasOnlySnapshots);
+            HasOnlyDecisions: head.DecidedThrough == highest);
     }
 
     private static DecisionStatus AfterErases(

@@ -40,10 +40,10 @@ internal sealed class ReplicaAccess(StoringServices services, ReplicaViews views
             : null;
     }
 
-    // A write confirms events, but would not notice that the replica lacks an actor's last snapshot. And an
-    // id without events does not stay in memory, so its last decision may be only milliseconds old.
+    // A write or a lookup confirms events, but would not notice that the replica lacks a snapshot of an actor
+    // or an import. That may be all that an id without events has.
     private static bool NeedsNoRound(HistoryStart start) =>
-        start.HasOnlyDecisions && start.Status is { Highest: > 0 } or { Revision: 0 };
+        start.HasOnlyDecisions && start.Status.Highest > 0;
 
     private sealed record PassedRound(long Epoch, TimeSpan Began);
 }

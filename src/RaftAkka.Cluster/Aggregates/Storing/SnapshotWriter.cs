@@ -12,20 +12,26 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Saves snapshots in the background. They are a cache, so a failure only warns.</summary>
 /// <param name="services">Those of the class.</param>
-/// <param name="isShortOfMemory">While it returns true, no state waits for its save.</param>
+/// <param name="isShortOfMemory">While it returns true, few saves begin, and no further one waits.</param>
 internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShortOfMemory)
 {
     /// <summary>After a deploy, many replays end together. The snapshots of further ones wait.</summary>
     public const int SavesOfLoadsMax = 64;
 
-    private const int SavesOfWritesMax = 8, WaitingMax = 10_000;
+    /// <summary>The limit for writes, and for loads while memory is short.</summary>
+    public const int SavesMax = 8;
+
+    /// <summary>A snapshot waits as bytes, so that it keeps no state in memory.</summary>
+    public const int WaitingBytesMax = 4 << 20;
 
     // A busy aggregate passes the interval with each write.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
-    private readonly Queue<(string Id, CommittedState State)> _waiting = new();
+    private readonly Queue<Encoded> _waiting = new();
+    private long _waitingBytes;
     private int _savesOfLoads;
     private int _savesOfWrites;
+    private volatile bool _isForbidden;
 
     /// <summary>The number of events between two snapshots. Only tests change it.</summary>
     public int Interval { get; set; } = 100;
@@ -34,39 +40,31 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
     /// <returns>The state, with a new mark if a save has begun.</returns>
     public CommittedState SaveAfterWrite(string id, CommittedState state)
     {
-        if (!IsDue(state) || Volatile.Read(ref _savesOfWrites) >= SavesOfWritesMax) return state;
+        if (!IsDue(state) || Volatile.Read(ref _savesOfWrites) >= SavesMax) return state;
 
         Interlocked.Increment(ref _savesOfWrites);
-        Start(id, state, onEnd: () => Interlocked.Decrement(ref _savesOfWrites));
-        return Marked(state);
+        return Begin(id, state, onEnd: () => Interlocked.Decrement(ref _savesOfWrites));
     }
 
     /// <summary>An id that is only read gets no other chance, and would replay at each load.</summary>
-    /// <returns>The state, with a new mark if a save has begun or waits.</returns>
+    /// <returns>The state, with a new mark if a save has begun. One that must wait may be dropped.</returns>
     public CommittedState SaveAfterLoad(string id, CommittedState state)
     {
-        if (!IsDue(state)) return state;
+        if (!IsDue(state) || _isForbidden) return state;
 
-        var mayWait = !isShortOfMemory();
+        var isShort = isShortOfMemory();
         lock (_waiting)
         {
-            if (!mayWait) _waiting.Clear();
-            if (_savesOfLoads < SavesOfLoadsMax)
+            if (_savesOfLoads < (isShort ? SavesMax : SavesOfLoadsMax))
             {
                 _savesOfLoads++;
-                Start(id, state, StartNext);
+                return Begin(id, state, OnSaveOfLoadEnded);
             }
-            else if (mayWait && _waiting.Count < WaitingMax)
-            {
-                _waiting.Enqueue((id, state));
-            }
-            else
-            {
-                return state;
-            }
-        }
 
-        return Marked(state);
+            if (!isShort && _waitingBytes < WaitingBytesMax)
+                services.Scheduler.Post(() => Enqueue(id, state));
+            return state;
+        }
     }
 
     private bool IsDue(CommittedState state)
@@ -76,61 +74,105 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
             && state.Highest >= mark.ReplaceableFrom && services.Scheduler.Now >= mark.NextSave;
     }
 
-    private CommittedState Marked(CommittedState state) => state with
+    private CommittedState Begin(string id, CommittedState state, Action onEnd)
     {
-        Snapshot = new(state.Highest, state.Snapshot.ReplaceableFrom, services.Scheduler.Now + PauseMin),
-    };
+        services.Scheduler.Post(() => _ = SaveAsync(TryEncode(id, state), onEnd));
+        var nextSave = services.Scheduler.Now + PauseMin;
+        return state with { Snapshot = new(state.Highest, state.Snapshot.ReplaceableFrom, nextSave) };
+    }
 
-    private void StartNext()
+    private void Enqueue(string id, CommittedState state)
     {
-        var mayWait = !isShortOfMemory();
+        if (TryEncode(id, state) is not { } snapshot) return;
+
         lock (_waiting)
         {
-            if (!mayWait) _waiting.Clear();
-            if (_waiting.TryDequeue(out var next)) Start(next.Id, next.State, StartNext);
-            else _savesOfLoads--;
+            if (_waitingBytes + snapshot.Size > WaitingBytesMax) return;
+
+            _waiting.Enqueue(snapshot);
+            _waitingBytes += snapshot.Size;
+
+            // The open saves may have ended meanwhile.
+            if (_savesOfLoads > 0) return;
+
+            _savesOfLoads++;
+            OnSaveOfLoadEnded();
         }
     }
 
-    private void Start(string id, CommittedState state, Action onEnd) =>
-        services.Scheduler.Post(() => _ = SaveAsync(id, state, onEnd));
-
-    private async Task SaveAsync(string id, CommittedState state, Action onEnd)
+    private void OnSaveOfLoadEnded()
     {
-        var (type, journal) = (services.Type, services.Journal);
+        lock (_waiting)
+        {
+            if (_waiting.TryDequeue(out var next))
+            {
+                _waitingBytes -= next.Size;
+                services.Scheduler.Post(() => _ = SaveAsync(next, OnSaveOfLoadEnded));
+            }
+            else
+            {
+                _savesOfLoads--;
+            }
+        }
+    }
+
+    private async Task SaveAsync(Encoded? snapshot, Action onEnd)
+    {
         try
         {
-            // An export drops labels, and a snapshot at an actor's event would then pass for the actor's.
-            // The read also keeps a state out of the log if its id was erased while it waited.
-            var isAtOwnEvent = await services.HasAggregateWrittenAsync(id, state.Highest, state.KnownOffset)
-                .ConfigureAwait(false);
-            var time = isAtOwnEvent
-                ? services.Scheduler.Clock.GetUtcNow().UtcDateTime
-                : new DateTime((long)SnapshotVerdict.Superseded, DateTimeKind.Utc);
-            await services.Scheduler.Switch();
-            var metadata = new SnapshotMetadata(type.PersistenceIdOf(id), state.Highest, time);
-            await SnapshotCalls.SaveBytesAsync(journal, metadata, Encode(state), default, state.KnownOffset)
-                .ConfigureAwait(false);
-            var older = new SnapshotRange(state.Snapshot.ReplaceableFrom, state.Highest - 1);
-            var removal = new RemoveSnapshots(Encoding.UTF8.GetBytes(metadata.PersistenceId), older);
-            await journal.SendAsync(removal with { KnownOffset = state.KnownOffset }, actor: null, default)
-                .ConfigureAwait(false);
+            if (snapshot is not null) await SendAsync(snapshot).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RaftClientException or TimeoutException or EventsLostException
             or { InnerException: IdErasedException })
         {
             // The journal is away, or the id is erased. The next interval brings another snapshot.
+            if (e is NotPermittedException) _isForbidden = true;
         }
         catch (Exception e)
         {
-            services.Warnings.Add(
-                LogId.AggregateSnapshotProblem,
-                $"The {type.Describe(id)} has saved no snapshot, so its loads replay more events: "
-                + Outcome.ReasonOf(e));
+            Warn(snapshot!.Id, e);
         }
         finally
         {
             onEnd();
+        }
+    }
+
+    private async Task SendAsync(Encoded snapshot)
+    {
+        var (id, number, knownOffset, replaceableFrom, bytes) = snapshot;
+
+        // An export drops labels, and a snapshot at an actor's event would then pass for the actor's.
+        // The read also keeps a state out of the log if its id was erased while it waited.
+        var time = await services.HasAggregateWrittenAsync(id, number, knownOffset).ConfigureAwait(false)
+            ? services.Scheduler.Clock.GetUtcNow().UtcDateTime
+            : new DateTime((long)SnapshotVerdict.Superseded, DateTimeKind.Utc);
+        var metadata = new SnapshotMetadata(services.Type.PersistenceIdOf(id), number, time);
+        await SnapshotCalls.SaveBytesAsync(services.Journal, metadata, bytes, default, knownOffset)
+            .ConfigureAwait(false);
+        var older = new SnapshotRange(replaceableFrom, number - 1);
+        var removal = new RemoveSnapshots(Encoding.UTF8.GetBytes(metadata.PersistenceId), older);
+        await services.Journal.SendAsync(removal with { KnownOffset = knownOffset }, actor: null, default)
+            .ConfigureAwait(false);
+        _isForbidden = false;
+    }
+
+    private void Warn(string id, Exception failure) => services.Warnings.Add(
+        LogId.AggregateSnapshotProblem,
+        $"The {services.Type.Describe(id)} has saved no snapshot, so its loads replay more events: "
+        + Outcome.ReasonOf(failure));
+
+    private Encoded? TryEncode(string id, CommittedState state)
+    {
+        try
+        {
+            return new(id, state.Highest, state.KnownOffset, state.Snapshot.ReplaceableFrom, Encode(state));
+        }
+        catch (Exception e)
+        {
+            // Without memory, the warning would throw too, and end the process.
+            if (e is not OutOfMemoryException) Warn(id, e);
+            return null;
         }
     }
 
@@ -144,5 +186,11 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
         using var head = new Packer();
         stamp.WriteTo(head, typed.Identifier).Text(typed.Manifest(state.Value));
         return [.. head.Written, .. typed.ToBinary(state.Value)];
+    }
+
+    private sealed record Encoded(
+        string Id, long Number, long KnownOffset, long ReplaceableFrom, byte[] Bytes)
+    {
+        public int Size => Bytes.Length + (2 * Id.Length) + 128;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
@@ -15,6 +16,11 @@ internal readonly record struct LoadedState(CommittedState State, bool IsConfirm
 /// <summary>Computes states, and chooses where each begins: at a snapshot, or at the first event.</summary>
 internal sealed class StateLoader(StoringServices services)
 {
+    private const int UnreplayableMax = 1024;
+
+    // The local replay of these ids has failed. Each further call would otherwise replay twice.
+    private readonly ConcurrentDictionary<string, bool> _unreplayable = new(StringComparer.Ordinal);
+
     private AggregateType Type => services.Type;
 
     /// <summary>Loads through the leader.</summary>
@@ -50,6 +56,7 @@ internal sealed class StateLoader(StoringServices services)
         }
 
         await history.RequireUnchangedAsync(state.Snapshot.SequenceNr).ConfigureAwait(false);
+        if (!state.IsUnconfirmed) _unreplayable.TryRemove(id, out _);
         return state;
     }
 
@@ -64,6 +71,8 @@ internal sealed class StateLoader(StoringServices services)
     public async ValueTask<LoadedState?> TryLoadLocalAsync(
         string id, LoadLimiter.Ticket ticket, bool mustBeCurrent)
     {
+        if (_unreplayable.ContainsKey(id)) return null;
+
         try
         {
             Type.RequireId(id);
@@ -75,8 +84,10 @@ internal sealed class StateLoader(StoringServices services)
             if (loaded is not null) await history.RequireUnchangedAsync(snapshotNr: 0).ConfigureAwait(false);
             return loaded;
         }
-        catch (Exception)
+        catch (Exception e)
         {
+            if (_unreplayable.Count >= UnreplayableMax) _unreplayable.Clear();
+            if (e is UnusableHistoryException) _unreplayable[id] = true;
             return null;
         }
     }
@@ -194,6 +205,13 @@ internal sealed class StateLoader(StoringServices services)
             if (snapshot.Stamp == services.Stamp && number <= history.Highest)
                 return (new(snapshot.ReadState(services), number), mark with { SequenceNr = number });
             if (!mayReplay || snapshot.AwaitsVerdict) return null;
+
+            // A snapshot without a hash serves if its replay fails, which only the leader's load may decide.
+            if (!isCopy && snapshot.Stamp == services.Stamp with { Code = CodeId.None }) return null;
+
+            // Code that has saved since this instance's start may still run, and would save again.
+            if (isCopy && header.Ticks > services.Started.UtcTicks)
+                mark = mark with { NextSave = TimeSpan.MaxValue };
 
             var page = found.Events ?? await history.ReadPageAsync(number).ConfigureAwait(false);
             return page.DeletedTo == 0 ? (await history.FindStartAsync().ConfigureAwait(false), mark) : null;

@@ -20,6 +20,9 @@ internal sealed record StoringServices(
 
     public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!, Warnings);
 
+    /// <summary>When this instance has begun to run the class.</summary>
+    public DateTimeOffset Started { get; } = Scheduler.Clock.GetUtcNow();
+
     /// <summary>Null unless this instance has a journal server.</summary>
     public ReplicaAccess? Replica { get; set; }
 

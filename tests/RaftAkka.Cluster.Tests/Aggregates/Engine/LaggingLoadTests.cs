@@ -210,6 +210,20 @@ public sealed class LaggingLoadTests : LocalLoadTest
         Fails(add, AggregateFailure.Faulted, "snapshot 2, which differs");
     }
 
+    [Theory]
+    [InlineData(0), InlineData(2)]
+    public void An_id_that_has_only_a_snapshot_is_not_taken_for_a_new_one(int number)
+    {
+        Lag<PayingCart>(known: [], missed: () => SaveAsActor(number, ["gift"]));
+
+        var pay = Send(new Pay("a"));
+        Pass(seconds: 0);
+        CatchUp();
+
+        Fails(pay, AggregateFailure.Faulted, $"snapshot {number}, which differs");
+        Assert.Empty(Provider.Calls);
+    }
+
     [Fact]
     public void An_id_without_events_waits_for_a_round_instead_of_meeting_its_own_last_decision()
     {

@@ -12,7 +12,7 @@ namespace RaftAkka.Cluster.Tests.Aggregates.Engine;
 public sealed class LocalLoadTests : LocalLoadTest
 {
     [Theory]
-    [InlineData(0), InlineData(1), InlineData(3), InlineData(4)]
+    [InlineData(1), InlineData(3), InlineData(4)]
     public void A_cold_command_sends_only_its_write_and_shares_a_recent_round(int events)
     {
         AddEach([.. "abcd"[..events].Select(letter => $"{letter}")]);
@@ -175,14 +175,7 @@ public sealed class LocalLoadTests : LocalLoadTest
         ids.ForEach(id => End(Send(new Spill(Events: 3, ItemLength: 1), id: id)));
         StartLocal<LoudCart>();
         Link.Requests.Clear();
-        var held = new Queue<TaskCompletionSource>();
-        Link.BeforeEach = request =>
-        {
-            if (request is not StoreSnapshot) return Task.CompletedTask;
-
-            held.Enqueue(new TaskCompletionSource());
-            return held.Last().Task;
-        };
+        var held = HoldSaves();
 
         ids.ForEach(id => FromCopy(id));
         Assert.Equal(SnapshotWriter.SavesOfLoadsMax, held.Count);
@@ -193,6 +186,59 @@ public sealed class LocalLoadTests : LocalLoadTest
         Assert.Empty(Log.Lines);
     }
 
+    [Theory]
+    [InlineData(false, SnapshotWriter.SavesOfLoadsMax + 10), InlineData(true, SnapshotWriter.SavesMax)]
+    public void Waiting_snapshots_have_a_budget_and_none_waits_while_memory_is_short(bool isShort, int saved)
+    {
+        var ids = Enumerable.Range(0, SnapshotWriter.SavesOfLoadsMax + 12).Select(at => $"c{at}").ToList();
+        Services.Snapshots.Interval = 100;
+        foreach (var (at, id) in ids.Index())
+            End(Send(new Spill(3, ItemLength: at < SnapshotWriter.SavesOfLoadsMax ? 1 : 133_000), id: id));
+        StartLocal<Cart>();
+        IsShortOfMemory = isShort;
+        var held = HoldSaves();
+
+        ids.ForEach(id => End(Ask(new GetFirstLetter(), id)));
+        while (held.TryDequeue(out var save)) Do(save.SetResult);
+
+        Assert.Equal(saved, Link.Requests.Count(one => one is StoreSnapshot));
+    }
+
+    [Fact]
+    public void A_copy_leaves_the_snapshot_of_code_that_has_saved_since_its_start()
+    {
+        StartLocal<LoudCart>();
+        Pass(seconds: 1);
+        AtRival(() => AddEach("a", "b", "c"));
+
+        Assert.Equal("", RequestsOf(() => Assert.Equal(["A", "B", "C"], FromCopy())));
+    }
+
+    [Fact]
+    public void A_role_that_may_only_read_tries_one_save()
+    {
+        foreach (var id in (string[])["ann", "bob"]) End(Send(new Spill(Events: 3, ItemLength: 1), id: id));
+        StartLocal<LoudCart>();
+        Link.BeforeNext<StoreSnapshot>(() => throw new NotPermittedException("The role may not write."));
+
+        FromCopy();
+
+        Assert.Equal("", RequestsOf(() => FromCopy("bob")));
+    }
+
+    [Fact]
+    public void Only_the_first_call_of_an_id_that_cannot_be_replayed_reads_the_replica()
+    {
+        AddEach("poison");
+        StartLocal<LoudCart>();
+        Fails(Send(new Add("a")), AggregateFailure.Faulted, "No poison.");
+        var reads = LocalReads;
+
+        Fails(Send(new Add("a")), AggregateFailure.Faulted, "No poison.");
+
+        Assert.Equal(reads, LocalReads);
+    }
+
     [Fact]
     public void Deleted_events_under_the_snapshot_of_other_code_are_left_to_the_leaders_load()
     {
@@ -201,5 +247,18 @@ public sealed class LocalLoadTests : LocalLoadTest
         StartLocal<LoudCart>();
 
         Assert.Equal(["a", "b", "c", "D"], FromHome());
+    }
+
+    private Queue<TaskCompletionSource> HoldSaves()
+    {
+        var held = new Queue<TaskCompletionSource>();
+        Link.BeforeEach = request =>
+        {
+            if (request is not StoreSnapshot) return Task.CompletedTask;
+
+            held.Enqueue(new TaskCompletionSource());
+            return held.Last().Task;
+        };
+        return held;
     }
 }
