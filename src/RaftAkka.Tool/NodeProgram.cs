@@ -14,13 +14,7 @@ internal static class NodeProgram
     public static void TuneProcess(string[] args)
     {
         OwnProcess.Declare();
-        if (args is not ["node", ..]) return;
-
-        // A server's actors run on the threads of its sockets. By default, .NET has one for many cores.
-        const string SocketThreads = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
-        if (Environment.GetEnvironmentVariable(SocketThreads) is null)
-            Environment.SetEnvironmentVariable(SocketThreads, $"{Environment.ProcessorCount}");
-        SpareThreads.StartInOwnProcess();
+        if (args is ["node", ..]) SpareThreads.StartInOwnProcess();
     }
 
     /// <summary>The streams of this process; null, after a message, if an argument is no text.</summary>

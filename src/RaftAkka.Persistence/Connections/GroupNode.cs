@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Dispatch;
 using RaftAkka.Hosting.Health;
 using RaftAkka.Hosting.Plans;
 using RaftAkka.Hosting.Runtime;
@@ -31,6 +32,7 @@ internal sealed class GroupNode
         Client = new RaftClient(plan.Client.Settings.Timeout) { BeginsTrace = TraceRoots.Contains };
         if (Inspection.IsRunning && !plan.RunsInInspection) return;
 
+        SocketThreads.OnApplication();
         LoggedSecrets.Report(application);
         SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
         if (plan.Server is { Settings: var settings, Config: var config })

@@ -150,6 +150,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var client = new NodePlanner(server is null ? [seeds, .. sources] : [seeds, server.Values], mistakes)
             .Client("raft", server?.Settings);
         SettingRules.Require(owner, mistakes);
+
+        // Handlers run where a call of the journal ends, which must not be a socket's thread.
+        client = client with { Settings = client.Settings with { IsCalledOnPool = true } };
         return new GroupPlan(server, client with { ListenOn = listenOn }, isEmbedded)
         {
             ReadsBack = readsBack,

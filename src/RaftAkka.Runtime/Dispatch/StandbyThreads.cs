@@ -13,14 +13,11 @@ namespace RaftAkka.Dispatch;
 /// </remarks>
 internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
 {
-    [ThreadStatic]
-    private static Worker? _current;
-
     private readonly Lock _gate = new();
     private readonly List<Worker> _idle = [];
     private int _threads;
 
-    /// <summary>Two threads for packets, requests and timers, and two for continuations that block.</summary>
+    /// <summary>Two threads for requests and timers, and two for continuations that block.</summary>
     public static StandbyThreads Shared { get; } = new(threadsMax: 4, TimeSpan.FromSeconds(5));
 
     /// <summary>The threads' name in debuggers and profiles.</summary>
@@ -29,10 +26,13 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     /// <summary>Counts the work items that wait for a thread of the pool.</summary>
     public Func<long> WaitingOnPool { get; init; } = static () => ThreadPool.PendingWorkItemCount;
 
-    /// <summary>Runs the client's own work, which never blocks, on another thread.</summary>
-    public void Run(IThreadPoolWorkItem work) => HandOver(new Job(work, MayBlock: false));
+    /// <summary>Runs work on another thread. It may block, as a caller's continuation does.</summary>
+    public void Run(IThreadPoolWorkItem work)
+    {
+        if (!TryRun(work)) PoolWork.Shared.Run(work);
+    }
 
-    /// <summary>Runs actors or the work of a server's socket, but only while the pool is idle.</summary>
+    /// <summary>Runs actors, but only while the pool is idle.</summary>
     /// <remarks>
     /// A busy pool is awake anyway. And a server whose pool is starved must fall silent: its state machine
     /// does not run, so the others have to elect a leader, and its clients have to leave.
@@ -43,27 +43,8 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         else PoolWork.Shared.Run(work);
     }
 
-    /// <summary>Runs work that may block, such as a caller's continuation.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="mayFollow">
-    /// Whether the rest of this thread's work is sure not to block. A thread in <see cref="Run"/>'s work then
-    /// runs the first such item afterwards, which saves waking another thread.
-    /// </param>
-    public void RunUserCode(IThreadPoolWorkItem work, bool mayFollow)
-    {
-        var follows = mayFollow && _current?.TryRunNext(this, work) == true;
-        if (!follows) HandOver(new Job(work, MayBlock: true));
-    }
-
     /// <summary>Runs work that may block, if one of these threads is free for it.</summary>
-    public bool TryRun(IThreadPoolWorkItem work) => TryHandOver(new Job(work, MayBlock: true));
-
-    private void HandOver(Job job)
-    {
-        if (!TryHandOver(job)) PoolWork.Shared.Run(job.Work);
-    }
-
-    private bool TryHandOver(Job job)
+    public bool TryRun(IThreadPoolWorkItem job)
     {
         Worker? idle = null;
         var mayStart = false;
@@ -86,7 +67,7 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         return idle is not null || (mayStart && TryStart(job));
     }
 
-    private bool TryStart(Job job)
+    private bool TryStart(IThreadPoolWorkItem job)
     {
         try
         {
@@ -119,39 +100,24 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         return woken.WaitOne();   // Another thread has just taken this worker, and is about to wake it.
     }
 
-    private readonly record struct Job(IThreadPoolWorkItem Work, bool MayBlock);
-
 #pragma warning disable CA1001 // The thread disposes the event when it ends.
-    private sealed class Worker(StandbyThreads threads, Job first)
+    private sealed class Worker(StandbyThreads threads, IThreadPoolWorkItem first)
 #pragma warning restore CA1001
     {
         // Unlike SemaphoreSlim and Monitor, an event does not spin.
         private readonly AutoResetEvent _woken = new(initialState: false);
-        private Job? _next = first;
-        private bool _mayBlock;
+        private IThreadPoolWorkItem? _next = first;
 
-        public void Wake(Job job)
+        public void Wake(IThreadPoolWorkItem job)
         {
             _next = job;
             _woken.Set();
         }
 
-        public bool TryRunNext(StandbyThreads caller, IThreadPoolWorkItem work)
-        {
-            if (caller != threads || _mayBlock || _next is not null) return false;
-
-            _next = new Job(work, MayBlock: true);
-            return true;
-        }
-
         public void Run()
         {
-            _current = this;
             var empty = ExecutionContext.Capture()!;
-            do
-            {
-                while (_next is not null) RunNext(empty);
-            }
+            do RunNext(empty);
             while (threads.AwaitJob(this, _woken));
 
             _woken.Dispose();
@@ -160,7 +126,7 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         // As on the pool, a job leaves no async locals and no synchronization context to the next one.
         private void RunNext(ExecutionContext empty)
         {
-            (var work, _mayBlock) = _next!.Value;
+            var work = _next;
             _next = null;
             ExecutionContext.Run(empty, static work => ((IThreadPoolWorkItem)work!).Execute(), work);
         }

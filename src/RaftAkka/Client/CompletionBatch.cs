@@ -37,7 +37,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     /// <param name="runsNoUserCode">Whether the actor, and all it reaches, run only RaftAkka's code.</param>
     public void Dispatch(bool runsNoUserCode)
     {
-        if (_count > 0) StandbyThreads.Shared.RunUserCode(this, mayFollow: runsNoUserCode);
+        if (_count > 0 && !(runsNoUserCode && SocketThreads.TryFollow(this))) StandbyThreads.Shared.Run(this);
     }
 
     /// <summary>The same for callers that need the pool anyway. It saves waking another thread.</summary>

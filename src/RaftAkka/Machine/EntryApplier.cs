@@ -102,7 +102,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
         (Last, _configuration, Sessions, IsSuspended) = (head.Last, head.Configuration, sessions, false);
 
     // Any command may touch the disk. The caller's thread takes that risk only for a client that waits, and
-    // only if the disk has just kept up with the log. So a slow or hung disk does not hold up a socket.
+    // only if the disk has just kept up with the log.
     private static bool MayWaitFor(StateOnDisk state, ApplyEntries apply) =>
         apply.Waiters.Count == 0 || !apply.AreDurableHere || apply.Entries.RecordBytes > ShortBytesOnDiskMax
         || state.SharedLevel != apply.SharedLevel;

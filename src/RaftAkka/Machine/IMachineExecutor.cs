@@ -32,5 +32,5 @@ internal sealed class ThreadExecutor : IMachineExecutor
 
     public bool SharesThreads(MessageDispatcher dispatcher) => dispatcher is CallerRunsDispatcher;
 
-    public void Run(Action work) => _threads.RunUserCode(new ActionRunnable(work), mayFollow: false);
+    public void Run(Action work) => _threads.Run(new ActionRunnable(work));
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Digests;
+using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
 using RaftAkka.Snapshots;
 using RaftAkka.UserCode;
@@ -141,7 +142,8 @@ internal sealed class MachineActor : UntypedActor
 
     private void OnApplyEntries(ApplyEntries apply, IActorRef server)
     {
-        if (_gate.SharesThreads && _applier.IsLong(apply))
+        // Even a short write may wait for the disk, and a socket's callback must not.
+        if (_gate.SharesThreads && ((_disk is not null && SocketThreads.IsCurrent) || _applier.IsLong(apply)))
         {
             ApplyOnExecutor(apply, server);
             return;
@@ -164,7 +166,7 @@ internal sealed class MachineActor : UntypedActor
             Apply(apply, server);
             _store.JournalEnd.Write();
         },
-        then: () => OnStateChanged(server));
+        then: () => OnStateChanged(server), mayFollow: _disk is not null);
 
     private void OnStateChanged(IActorRef server)
     {

@@ -1,5 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
+using Akka.Dispatch;
+using RaftAkka.Dispatch;
 
 namespace RaftAkka.Machine;
 
@@ -35,10 +37,13 @@ internal sealed class MachineGate(IActorRef host, IMachineExecutor executor, boo
     /// <summary>Runs work that needs the machine, but no actor context, on the executor.</summary>
     /// <param name="work">The work. An exception fails the actor.</param>
     /// <param name="then">Runs in the actor afterwards, before any other message.</param>
-    public void RunLong(Action work, Action? then = null)
+    /// <param name="mayFollow">Whether a socket's thread may run it instead, after its callback.</param>
+    public void RunLong(Action work, Action? then = null, bool mayFollow = false)
     {
         Close();
-        executor.Run(() =>
+        if (!(mayFollow && SocketThreads.TryFollow(new ActionRunnable(Run)))) executor.Run(Run);
+
+        void Run()
         {
             ExceptionDispatchInfo? failure = null;
             try
@@ -51,7 +56,7 @@ internal sealed class MachineGate(IActorRef host, IMachineExecutor executor, boo
             }
 
             host.Tell(new WorkEnded(failure, then), ActorRefs.NoSender);
-        });
+        }
     }
 
     public void OnWorkEnded(WorkEnded ended)

@@ -12,7 +12,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 
-/// <summary>Which entries a journal's server applies on the thread of a socket or of the log.</summary>
+/// <summary>Which entries a journal's server applies on the thread that has committed them.</summary>
 public sealed class InPlaceTests : IDisposable
 {
     private static readonly byte[] Id = "order-1"u8.ToArray();

@@ -7,44 +7,16 @@ public sealed class StandbyThreadsTests
     private readonly StandbyThreads _threads = new(threadsMax: 1, idleTimeout: TimeSpan.FromSeconds(1));
 
     [Fact]
-    public async Task User_code_follows_the_clients_own_work_on_the_same_thread()
-    {
-        var user = new Work(() => { });
-        var own = new Work(() => _threads.RunUserCode(user, mayFollow: true));
-        _threads.Run(own);
-
-        Assert.Same(await own.Ended, await user.Ended);
-        Assert.False(own.WasOnPool);
-    }
-
-    [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    public async Task User_code_does_not_wait_for_work_that_may_last(bool isSamePool, bool mayFollow)
-    {
-        using var hasRun = new ManualResetEventSlim();
-        var pool = isSamePool ? _threads : new StandbyThreads(threadsMax: 1, TimeSpan.Zero);
-        var lasting = new Work(() =>
-        {
-            pool.RunUserCode(new Work(hasRun.Set), mayFollow);
-            Assert.True(hasRun.Wait(Patience.Limit));
-        });
-        _threads.Run(lasting);
-
-        await lasting.Ended;
-    }
-
-    [Fact]
     public async Task Work_goes_to_the_pool_while_all_threads_block()
     {
         using var hasRun = new ManualResetEventSlim();
         var later = new Work(hasRun.Set);
         var blocking = new Work(() =>
         {
-            _threads.RunUserCode(later, mayFollow: true);
+            _threads.Run(later);
             Assert.True(hasRun.Wait(Patience.Limit));
         });
-        _threads.RunUserCode(blocking, mayFollow: true);
+        _threads.Run(blocking);
 
         await Task.WhenAll(blocking.Ended, later.Ended);
         Assert.True(later.WasOnPool);
@@ -55,12 +27,15 @@ public sealed class StandbyThreadsTests
     {
         var local = new AsyncLocal<string?>();
         var next = new Work(() => Assert.Equal((null, null), (local.Value, SynchronizationContext.Current)));
-        _threads.Run(new Work(() =>
+        var first = new Work(() =>
         {
             local.Value = "left";
             SynchronizationContext.SetSynchronizationContext(new SynchronizationContext());
-            _threads.RunUserCode(next, mayFollow: true);
-        }));
+        });
+        _threads.Run(first);
+        await first.Ended;
+
+        Assert.True(SpinWait.SpinUntil(() => _threads.TryRun(next), Patience.Limit));
 
         await next.Ended;
     }

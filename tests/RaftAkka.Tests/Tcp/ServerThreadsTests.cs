@@ -5,8 +5,9 @@ using RaftAkka.Client;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
 using RaftAkka.Settings;
-using RaftAkka.Testing.Disks;
+using RaftAkka.Testing;
 using RaftAkka.Tests.Support;
+using RaftAkka.Tests.Tls;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tests.Tcp;
@@ -17,25 +18,33 @@ namespace RaftAkka.Tests.Tcp;
 public sealed class ServerThreadsTests()
     : PatientTestKit("akka { loglevel = OFF, stdout-loglevel = OFF }")
 {
-    private readonly TempFolder _files = new();
+    private readonly CertificateFolder _files = new();
     private readonly int _port = FreePorts.Find(1)[0];
     private HostShare? _server;
 
     private string Address => $"127.0.0.1:{_port}";
 
-    [Fact]
-    public async Task A_server_in_an_application_handles_a_packet_on_a_standby_thread()
+    [TheoryOn(Systems.Linux)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_packet_is_handled_on_the_thread_that_has_waited_for_it(bool isEncrypted)
     {
-        if (OperatingSystem.IsWindows()) return;
-
-        StartServer();
-        using var client = RaftClient.StartBeside(
-            Sys, $$"""raft { cluster-id = demo, client.seeds = ["{{Address}}"], {{Patience.Calls}} }""");
+        _files.Issue("n1", ["127.0.0.1"]);
+        _files.Issue("app", []);
+        StartServer(isEncrypted ? _files.Settings("n1") : "");
+        using var client = RaftClient.StartBeside(Sys, $$"""
+            {{(isEncrypted ? _files.Settings("app") : "")}}
+            raft { cluster-id = demo, client.seeds = ["{{Address}}"], {{Patience.Calls}} }
+            """);
 
         await Testing.Within.Eventually(
-            "a query runs on a standby thread",
-            async () => Encoding.UTF8.GetString((await client.QueryAsync(new byte[1])).Span),
-            IsStandby);
+            "a query and its caller's continuation run on threads of the sockets", AskAsync,
+            threads => threads == (SocketThreads.Name, SocketThreads.Name));
+
+        async Task<(string OfServer, string? OfCaller)> AskAsync()
+        {
+            var answer = await client.QueryAsync(new byte[1]).ConfigureAwait(false);
+            return (Encoding.UTF8.GetString(answer.Span), Thread.CurrentThread.Name);
+        }
     }
 
     [Fact]
@@ -64,9 +73,12 @@ public sealed class ServerThreadsTests()
 
     private static bool IsStandby(string thread) => thread == StandbyThreads.Shared.Name;
 
-    private void StartServer()
+    private void StartServer(string tls = "")
     {
         var config = ConfigurationFactory.ParseString($$"""
+            raft.tls.enabled = off
+            {{tls}}
+            raft.tls.access = [{ names = ["CN=app"], roles = [read, write] }]
             akka { loglevel = OFF, stdout-loglevel = OFF }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}} }
             raft.machine-dispatcher.type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka"

@@ -1,22 +1,24 @@
 using System.Net;
 using System.Net.Sockets;
-using RaftAkka.Tcp;
+using System.Security.Cryptography;
+using RaftAkka.Dispatch;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Tests.Tls;
 
 [Needs(Need.Sockets)]
-public sealed class ReadAheadStreamTests : IDisposable
+public abstract class ReadAheadStreamTests : IDisposable
 {
     private readonly Socket _sender = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly ReadAheadStream _stream;
 
-    public ReadAheadStreamTests()
+    private ReadAheadStreamTests(Func<Socket, SocketWatch?> watch)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         _sender.Connect(listener.LocalEndpoint);
-        _stream = new ReadAheadStream(listener.AcceptSocket());
+        var accepted = listener.AcceptSocket();
+        _stream = new ReadAheadStream(accepted, watch(accepted));
     }
 
     public void Dispose()
@@ -24,6 +26,7 @@ public sealed class ReadAheadStreamTests : IDisposable
         _sender.Dispose();
         _stream.Socket.Dispose();
         _stream.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Fact]
@@ -73,21 +76,44 @@ public sealed class ReadAheadStreamTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_that_completes_on_the_thread_of_its_socket_can_continue_on_the_pool()
+    public async Task A_handshake_can_cancel_its_read()
     {
-        InlineCompletions.TryEnable(_stream.Socket);
-        _stream.LeavesSocketThread = true;
-        var isOnPool = EndsOnPoolAsync(_stream.ReadAsync(new byte[1]));
+        using var timeout = new CancellationTokenSource();
+        var waiting = _stream.ReadAsync(new byte[1], timeout.Token).AsTask();
 
-        _sender.Send([1]);
+        await timeout.CancelAsync();
 
-        Assert.True(await isOnPool);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Patience.Limit));
     }
 
-    private static async Task<bool> EndsOnPoolAsync(ValueTask<int> read)
+    [Fact]
+    public async Task A_write_waits_for_a_slow_reader_while_a_read_waits_too()
     {
-        Assert.Equal(1, await read.ConfigureAwait(false));
-        return Thread.CurrentThread.IsThreadPoolThread;
+        var sent = RandomNumberGenerator.GetBytes(4 << 20);
+        _stream.Socket.SendBufferSize = 64 * 1024;
+        var reading = ReadAsync(1);
+        var writing = _stream.WriteAsync(sent.AsMemory()).AsTask();
+        Assert.False(writing.IsCompleted);
+
+        var received = new byte[sent.Length];
+        await using var peer = new NetworkStream(_sender);
+        await peer.ReadExactlyAsync(received).AsTask().WaitAsync(Patience.Limit);
+        await writing.WaitAsync(Patience.Limit);
+        _sender.Send([7]);
+
+        Assert.True(sent.AsSpan().SequenceEqual(received));
+        Assert.Equal([7], await reading.WaitAsync(Patience.Limit));
+    }
+
+    [Fact]
+    public async Task A_displaced_handshake_ends_at_once()
+    {
+        var waiting = ReadAsync(1);
+
+        _stream.Socket.Dispose();
+        SocketThreads.OnDisposed(_stream.Socket);
+
+        await Assert.ThrowsAsync<IOException>(() => waiting.WaitAsync(Patience.Limit));
     }
 
     private async Task<byte[]> ReadAsync(int most)
@@ -95,4 +121,8 @@ public sealed class ReadAheadStreamTests : IDisposable
         var bytes = new byte[most];
         return bytes[..await _stream.ReadAsync(bytes)];
     }
+
+    public sealed class WithOwnThreads() : ReadAheadStreamTests(SocketWatch.TryCreate);
+
+    public sealed class WithThoseOfDotNet() : ReadAheadStreamTests(_ => null);
 }

@@ -5,7 +5,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Remote.Transport;
+using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
+using RaftAkka.Platform;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
@@ -91,6 +93,34 @@ internal sealed class Dialer(
         return new InvalidAssociationException($"Cannot connect to {remote}: {what}");
     }
 
+    // .NET's ConnectAsync would add the socket to .NET's own epoll set for good.
+    private static async Task ConnectAsync(Socket socket, IPEndPoint remote, CancellationToken stop)
+    {
+        if (SocketWatch.TryCreate(socket) is not { } watch)
+        {
+            await socket.ConnectAsync(remote, stop).ConfigureAwait(false);
+            return;
+        }
+
+        stop.ThrowIfCancellationRequested();
+        socket.Blocking = false;
+        try
+        {
+            socket.Connect(remote);
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
+        {
+            await watch.Until(Readiness.Writable, stop);
+            var error = (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
+            if (error != 0) throw new SocketException(error);
+
+            // The kernel had no memory for the wait.
+            if (!socket.Connected) throw new SocketException((int)SocketError.NoBufferSpaceAvailable);
+        }
+
+        socket.Blocking = true;   // NetworkStream requires it.
+    }
+
     // A server that is down is routine. A refused certificate needs an operator, even if other servers work.
     private void Record(Address remote, DialFailure failure)
     {
@@ -127,7 +157,7 @@ internal sealed class Dialer(
             {
                 settings.Prepare(socket);
                 TcpSettings.BindToOwnAddress(socket, listensOn, address);
-                await socket.ConnectAsync(address, remote.Port ?? 0, stop).ConfigureAwait(false);
+                await ConnectAsync(socket, new(address, remote.Port ?? 0), stop).ConfigureAwait(false);
                 return socket;
             }
             catch

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
 using RaftAkka.Platform;
 
@@ -58,6 +59,7 @@ internal sealed class FileReserve(Func<long> limit, RemoteWarnings? warnings)
         warnings?.Warn(oldest.Host, $"A connection from {oldest.Host} was closed: {Reason}.");
         Displacing?.Invoke(oldest.Socket);
         oldest.Socket.Dispose();   // Now, or a burst would take descriptors faster than they return.
+        SocketThreads.OnDisposed(oldest.Socket);   // Its TLS handshake may wait.
         return null;
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.Settings;
@@ -208,6 +209,13 @@ internal sealed record TcpSettings
             ? TimeSpan.MaxValue
             : 0.9 * (detector.GetTimeSpan("heartbeat-interval") + detector.GetTimeSpan("acceptable-heartbeat-pause"));
     }
+
+    /// <summary>What the callbacks of an open connection do.</summary>
+    /// <param name="isOwnProcess">Whether this is one of our executables.</param>
+    public SocketWork WorkIn(bool isOwnProcess) =>
+        Accepted == InboundMessages.Replies || (Accepted == InboundMessages.Raft && isOwnProcess)
+            ? SocketWork.Own
+            : SocketWork.Application;
 
     /// <summary>The rules for incoming messages; null if all are accepted.</summary>
     /// <param name="own">The address of the transport.</param>

@@ -20,9 +20,9 @@ namespace RaftAkka.Tcp;
 
 /// <summary>
 /// An Akka.Remote transport over plain TCP sockets. It replaces the DotNetty transport and has the same wire
-/// format, so the two can talk to each other. It has no threads of its own: the thread that a socket's event
-/// arrives on handles the message, runs the actors that it reaches and sends their output together (<see
-/// cref="Dispatch.RunQueue"/>). With a secret or <c>raft.tls</c>, connections start with a mutual TLS handshake.
+/// format, so the two can talk to each other. The thread that gets a socket's event handles the message
+/// (<see cref="SocketThreads"/>), runs the actors that it reaches and sends their output together (<see
+/// cref="RunQueue"/>). With a secret or <c>raft.tls</c>, connections start with a mutual TLS handshake.
 /// </summary>
 /// <remarks>Akka.Remote creates it, by its name in <c>akka.remote.dot-netty.tcp.transport-class</c>.</remarks>
 internal class TcpTransport : Transport, IDisposable
@@ -125,6 +125,7 @@ internal class TcpTransport : Transport, IDisposable
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         if (Settings.Listens) _listenSocket = await ListenSocket.OpenAsync(Settings).ConfigureAwait(false);
+        _ = SocketThreads.Shared;   // Now, while the process has free file descriptors.
         var place = (IPEndPoint?)_listenSocket?.LocalEndPoint;
         _listensOn = place?.Address ?? IPAddress.Any;
         var port = Settings.PublicPort ?? place!.Port;
@@ -386,12 +387,15 @@ internal class TcpTransport : Transport, IDisposable
         var gate = _rules is null
             ? null
             : new InboundGate(_rules, caller, access, _tls is { ChecksHost: true } ? certificate : null);
-        ByteChannel channel = tls is null ? new PlainChannel(socket) : new TlsChannel(socket, tls);
+        var watch = tls is SocketTlsStream stream ? stream.Encrypted.Watch : SocketWatch.TryCreate(socket);
+        watch?.Work = Settings.WorkIn(OwnProcess.IsDeclared);
+        ByteChannel channel = tls is not null ? new TlsChannel(socket, tls)
+            : watch is not null ? new WatchedChannel(watch)
+            : new PlainChannel(socket);
         var connection = new TcpConnection(channel, local, remote, host, this, gate)
         {
             Identity = identity, IsIncoming = isIncoming,
         };
-        SocketCallbacks.Assign(channel, socket, Settings.Accepted, OwnProcess.IsDeclared);
         var isOneTooMany = isIncoming && _limits.Exceeds(identity);
         _connections[connection] = socket;
         if (isOneTooMany) connection.CloseAsOneTooMany();

@@ -53,9 +53,6 @@ internal sealed class TlsChannel : ByteChannel
 
     public override int ReadsMax => 4 * base.ReadsMax;   // A read may return one record, a quarter of a full buffer.
 
-    /// <summary>Call it if the socket completes inline, but its thread must not decrypt.</summary>
-    public void LeaveSocketThread() => _encrypted.LeavesSocketThread = true;
-
     public override bool Receive(ArraySegment<byte> into)
     {
         _encrypted.HasReturnedBytes = false;

@@ -18,8 +18,11 @@ internal sealed class ReadAheadStream : NetworkStream
     private int _start;
     private int _end;
 
-    public ReadAheadStream(Socket socket)
-        : base(socket, ownsSocket: false) => socket.Blocking = false;
+    public ReadAheadStream(Socket socket, SocketWatch? watch)
+        : base(socket, ownsSocket: false) => (socket.Blocking, Watch) = (false, watch);
+
+    /// <summary>Waits for the socket; null if .NET does.</summary>
+    public SocketWatch? Watch { get; }
 
     /// <summary>The size of its buffer in bytes.</summary>
     public int Held => _bytes?.Length ?? 0;
@@ -33,12 +36,6 @@ internal sealed class ReadAheadStream : NetworkStream
     /// <summary>Whether a read has returned bytes since this was last set to false.</summary>
     public bool HasReturnedBytes { get; set; }
 
-    /// <summary>
-    /// Whether the socket completes its calls on its own thread. They then continue as
-    /// <see cref="PoolWork"/>, because TLS would keep that thread from the application's sockets.
-    /// </summary>
-    public bool LeavesSocketThread { get; set; }
-
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _start < _end ? new(Take(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
 
@@ -48,9 +45,17 @@ internal sealed class ReadAheadStream : NetworkStream
     public override ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var write = base.WriteAsync(buffer, cancellationToken);
-        return LeavesSocketThread && !write.IsCompleted ? EndOnPoolAsync(write) : write;
+        if (Watch is not { } watch) return base.WriteAsync(buffer, cancellationToken);
+
+        var error = watch.Send(ref buffer);
+        return error == SocketError.Success
+            ? default
+            : SendRestAsync(watch, buffer, error, cancellationToken);
     }
+
+    public override Task WriteAsync(
+        byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException("Use ReadAsync.");
 
@@ -58,18 +63,21 @@ internal sealed class ReadAheadStream : NetworkStream
     {
         _bytes = null;   // Akka keeps references to a connection long after it has closed.
         base.Dispose(disposing);
+        if (disposing) Watch?.Close();
     }
 
-    private static async ValueTask EndOnPoolAsync(ValueTask write)
+    private static IOException FailureOf(SocketError error)
     {
-        try
-        {
-            await write.ConfigureAwait(false);
-        }
-        finally
-        {
-            await PoolWork.Shared.Yield();
-        }
+        var cause = new SocketException((int)error);
+        return new IOException(cause.Message, cause);
+    }
+
+    private static async ValueTask SendRestAsync(
+        SocketWatch watch, ReadOnlyMemory<byte> rest, SocketError error, CancellationToken cancellationToken)
+    {
+        for (; error == SocketError.WouldBlock; error = watch.Send(ref rest))
+            await watch.Until(Readiness.Writable, cancellationToken);
+        if (error != SocketError.Success) throw FailureOf(error);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -78,21 +86,14 @@ internal sealed class ReadAheadStream : NetworkStream
         Pauses.Begin();
         Waiting?.Invoke();
 
-        // A read of no bytes waits for data, but may also end without any.
-        do
+        // Either wait may also end without data.
+        var hasBytes = Watch is not null && !SocketThreads.IsCurrent && TryReceive();
+        for (; !hasBytes; hasBytes = TryReceive())
         {
-            var read = base.ReadAsync(Memory<byte>.Empty, cancellationToken);
-            var mustLeave = LeavesSocketThread && !read.IsCompleted;
-            try
-            {
-                _ = await read.ConfigureAwait(false);
-            }
-            finally
-            {
-                if (mustLeave) await PoolWork.Shared.Yield();
-            }
+            if (Watch is { } watch) await watch.Until(Readiness.Readable, cancellationToken);
+            else _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
         }
-        while (!TryReceive());
+
         Pauses.End();
         return Take(buffer.Span);
     }
@@ -100,7 +101,10 @@ internal sealed class ReadAheadStream : NetworkStream
     private bool TryReceive()
     {
         var bytes = BufferPool.Rent(BufferBytes);
-        var count = Socket.Receive(bytes.AsSpan(), SocketFlags.None, out var error);
+        SocketError error;
+        var count = Watch is { } watch
+            ? watch.Receive(bytes, out error)
+            : Socket.Receive(bytes.AsSpan(), SocketFlags.None, out error);
         if (error == SocketError.Success)
         {
             (_bytes, _start, _end) = (bytes, 0, count);
@@ -108,10 +112,7 @@ internal sealed class ReadAheadStream : NetworkStream
         }
 
         BufferPool.Return(bytes);
-        if (error == SocketError.WouldBlock) return false;
-
-        var cause = new SocketException((int)error);
-        throw new IOException(cause.Message, cause);
+        return error == SocketError.WouldBlock ? false : throw FailureOf(error);
     }
 
     private int Take(Span<byte> buffer)

@@ -1,0 +1,231 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using RaftAkka.Platform;
+// These threads wait for real sockets, so the simulator's time is of no use.
+#pragma warning disable RS0030
+
+namespace RaftAkka.Dispatch;
+
+/// <summary>
+/// The threads that wait for RaftAkka's sockets on Linux, all on one epoll set. The kernel wakes one, which
+/// reads, runs the actors and answers. .NET's thread would first wake another one. Its public switch against
+/// that applies to all sockets, so a library that blocks after an <c>await</c> would stop Raft, too.
+/// </summary>
+/// <remarks>
+/// One thread is always free of work that may block. If no further thread can start for that, such work goes
+/// to the pool. Like .NET's own, the threads last as long as the process.
+/// </remarks>
+/// <param name="set">The epoll set.</param>
+/// <param name="threadsMax">The most threads.</param>
+internal sealed class SocketThreads(Epoll set, int threadsMax)
+{
+    public const string Name = "raft-sockets";
+
+    private const int BlockingMax = 4;
+
+    private static readonly TimeSpan StartRetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly Lock Creating = new();
+    private static SocketThreads? _shared;
+    private static volatile bool _servesApplication;
+
+    [ThreadStatic]
+    private static Reader? _current;
+
+    // Only those that wait, so that a socket whose opening has failed leaves nothing here. Also the lock.
+    private readonly Dictionary<long, SocketWatch> _watches = [];
+    private readonly Lock _starting = new();
+    private readonly BusyPolling _polling = new();
+    private volatile int _threads;
+    private int _blocking;
+    private long? _lastFailedStart;
+    private long _lastEnd;
+    private bool _isPolling;
+
+    /// <summary>Null on other systems, and while no descriptor or thread is free for the first.</summary>
+    public static SocketThreads? Shared
+    {
+        get
+        {
+            // An application's load runs on the pool. Our executables have none but that of these threads.
+            var readers = OwnProcess.IsDeclared ? Math.Max(1, Environment.ProcessorCount / 2) : 1;
+            lock (Creating)
+            {
+                _shared ??= Epoll.TryCreate() is { } created ? new(created, readers + BlockingMax) : null;
+                return _shared?.TryStart(readers) == true ? _shared : null;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Whether the caller runs on one of these threads. It then receives only once for each event, so that a
+    /// flooded socket cannot keep it from the others. Any other thread takes what has come meanwhile.
+    /// </summary>
+    public static bool IsCurrent => _current is not null;
+
+    /// <summary>Counts the work items that wait for a thread of the pool.</summary>
+    public Func<long> WaitingOnPool { get; init; } = static () => ThreadPool.PendingWorkItemCount;
+
+    /// <summary>Starts a thread, or throws as <see cref="Thread.Start()"/> does.</summary>
+    public Action<Thread> StartThread { get; init; } = static thread => thread.UnsafeStart();
+
+    /// <summary>Whether a thread polls before it sleeps. An application needs its cores itself.</summary>
+    private bool PollsBusily => _polling.PaysOff && !_servesApplication && Environment.ProcessorCount > 1;
+
+    /// <summary>
+    /// Runs work that may block after this thread's callback, when the socket is waited for again and no
+    /// actor is left in the <see cref="RunQueue"/>.
+    /// </summary>
+    /// <returns>False outside of a callback on these threads, and if other work already follows it.</returns>
+    public static bool TryFollow(IThreadPoolWorkItem work) => _current?.TryFollow(work) == true;
+
+    /// <summary>Ends busy polling for good, because this process is more than a client.</summary>
+    public static void OnApplication() => _servesApplication = true;
+
+    /// <summary>Call it after disposing a socket whose <see cref="SocketWatch"/> is out of reach.</summary>
+    public static void OnDisposed(Socket socket)
+    {
+        if (Volatile.Read(ref _shared)?._watches is not { } watches) return;
+
+        SocketWatch? waiting;
+        lock (watches) waiting = watches.Values.FirstOrDefault(watch => watch.Socket == socket);
+        waiting?.Close();
+    }
+
+    /// <summary>Starts threads until there are so many.</summary>
+    /// <returns>Whether there is any.</returns>
+    public bool TryStart(int threads)
+    {
+        while (_threads < threads)
+            if (!TryAddThread()) break;
+        return _threads > 0;
+    }
+
+    /// <summary>Only for a watch, under its lock.</summary>
+    public bool TryAdd(SocketWatch watch, Readiness wanted)
+    {
+        lock (_watches) _watches[watch.Id] = watch;
+        return set.TryArm(watch.Socket.SafeHandle, wanted, watch.Id);
+    }
+
+    /// <summary>Only for a watch, under its lock.</summary>
+    public void Remove(SocketWatch watch)
+    {
+        lock (_watches) _watches.Remove(watch.Id);
+    }
+
+    private bool TryAddThread()
+    {
+        if (_threads >= threadsMax) return false;
+
+        lock (_starting)
+        {
+            if (_threads >= threadsMax
+                || (_lastFailedStart is { } last && Stopwatch.GetElapsedTime(last) < StartRetryDelay))
+                return false;
+
+            try
+            {
+                StartThread(new Thread(new Reader(this).Run) { IsBackground = true, Name = Name });
+                _threads++;
+                return true;
+            }
+            catch (Exception e) when (e is OutOfMemoryException or ThreadStartException)
+            {
+                // The process has no file descriptor or memory for another thread.
+                _lastFailedStart = Stopwatch.GetTimestamp();
+                return false;
+            }
+        }
+    }
+
+    private bool TryBeginBlocking()
+    {
+        if (Interlocked.Increment(ref _blocking) < _threads || TryAddThread()) return true;
+
+        Interlocked.Decrement(ref _blocking);
+        return false;
+    }
+
+    private (SocketWatch? Watch, Readiness Ready) AwaitEvent()
+    {
+        var (ready, id) = (Readiness.None, 0L);
+        var start = _lastEnd = Stopwatch.GetTimestamp();
+        if (PollsBusily && !Interlocked.Exchange(ref _isPolling, true))
+        {
+            while ((ready = set.Take(waits: false, out id)) == Readiness.None
+                && Stopwatch.GetElapsedTime(start) < BusyPolling.TimeMax && WaitingOnPool() == 0)
+                Thread.Yield();
+            Volatile.Write(ref _isPolling, false);
+        }
+
+        while (ready == Readiness.None) ready = set.Take(waits: true, out id);
+        _polling.OnPacket(Stopwatch.GetElapsedTime(_lastEnd));
+        lock (_watches) return (_watches.GetValueOrDefault(id), ready);
+    }
+
+    private sealed class Reader(SocketThreads threads)
+    {
+        private ExecutionContext _empty = null!;
+        private IThreadPoolWorkItem? _following;
+        private bool _isInCallback;
+
+        public bool TryFollow(IThreadPoolWorkItem work)
+        {
+            if (!_isInCallback || _following is not null) return false;
+
+            _following = work;
+            return true;
+        }
+
+        public void Run()
+        {
+            (_current, _empty) = (this, ExecutionContext.Capture()!);
+            while (true) HandleEvent();
+        }
+
+        // Not inlined, so that a sleeping thread keeps no closed connection in memory.
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        private void HandleEvent()
+        {
+            if (threads.AwaitEvent() is not ({ } watch, var ready)) return;
+
+            var (onReadable, onWritable) = watch.Take(ready);
+            _isInCallback = true;
+            if (onWritable is not null) CallBack(onWritable, watch.Work);
+            if (onReadable is not null) CallBack(onReadable, watch.Work);
+            _isInCallback = false;
+            if (_following is not { } work) return;
+
+            _following = null;
+            if (!TryRunBlocking(work)) PoolWork.Shared.Run(work);
+        }
+
+        private void CallBack(Action callback, SocketWork work)
+        {
+            if (work == SocketWork.Application) OnApplication();
+            if (work == SocketWork.Own) Execute(callback);
+            else if (work == SocketWork.Opening || threads.WaitingOnPool() > 0 || !TryRunBlocking(callback))
+                PoolWork.Shared.Run(callback);
+        }
+
+        private bool TryRunBlocking(object work)
+        {
+            if (!threads.TryBeginBlocking()) return false;
+
+            Execute(work);
+            Interlocked.Decrement(ref threads._blocking);
+            return true;
+        }
+
+        // As on the pool, work leaves no async locals and no synchronization context to the next.
+        private void Execute(object work) => ExecutionContext.Run(
+            _empty,
+            static work =>
+            {
+                if (work is Action action) action();
+                else ((IThreadPoolWorkItem)work!).Execute();
+            },
+            work);
+    }
+}
