@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Dispatch.MessageQueues;
 using RaftAkka.AkkaInternals;
 
 namespace RaftAkka.Dispatch;
@@ -25,7 +27,20 @@ internal sealed class PoolExecutorConfigurator(Config config, IDispatcherPrerequ
 /// <summary>Queues an actor on the pool as Akka's own executor does, but as <see cref="PoolWork"/>.</summary>
 internal sealed class PoolExecutor(string id) : ExecutorService(id)
 {
-    public override void Execute(IRunnable run) => PoolWork.Shared.Run(run, preferLocal: true);
+    private static readonly ConditionalWeakTable<IMessageQueue, object?> Followers = [];
+
+    /// <summary>
+    /// From now on, the calling actor may also run on the socket's thread that has sent it a message. It may
+    /// still block: it has no <see cref="RunQueue"/> there, so the actors that it tells run elsewhere.
+    /// </summary>
+    public static void LetCurrentActorFollow() => Followers.TryAdd(CurrentActor.Queue!, null);
+
+    public override void Execute(IRunnable run)
+    {
+        var mayFollow = SocketThreads.IsCurrent && run is Mailbox mailbox
+            && Followers.TryGetValue(mailbox.MessageQueue, out _);
+        if (!(mayFollow && SocketThreads.TryFollow(run))) PoolWork.Shared.Run(run, preferLocal: true);
+    }
 
     public override void Shutdown()
     {

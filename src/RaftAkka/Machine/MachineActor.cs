@@ -38,6 +38,7 @@ internal sealed class MachineActor : UntypedActor
     public MachineActor(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
+        if (features.Kind == StateKind.Journal) PoolExecutor.LetCurrentActorFollow();
         _store = snapshots.Store;
         _disk = features.Disk is { } disk ? new(disk, features.Digest, _store.State, _store.JournalEnd.Note) : null;
         if (_disk is not null) features.LocallyRead?.OfferViews(_disk.TryOpenView);

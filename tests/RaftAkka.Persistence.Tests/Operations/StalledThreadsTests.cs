@@ -39,7 +39,7 @@ public sealed class StalledThreadsTests : IAsyncLifetime, IDisposable
         [.. FreePorts.Find(3).Select((port, n) => new MemberAddress(new($"n{n}"), $"127.0.0.1:{port}"))];
 
     [TheoryOn(Systems.Linux)]
-    [InlineData(NodeMachine.Dispatcher)]
+    [InlineData(NodeMachine.Dispatcher), InlineData("")]
     public async Task A_stalled_continuation_and_a_stalled_write_to_RocksDB_cause_no_election(
         string dispatcher)
     {
