@@ -169,6 +169,10 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices
                 or FrameKind.PollErases;
 
+    /// <summary>Whether bytes claim to be a poll for reminders, whose claims need the leader.</summary>
+    public static bool IsReminderPoll(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, _, (byte)FrameKind.PollReminders, ..];
+
     /// <summary>Whether bytes claim to be a query for the status of an id.</summary>
     public static bool IsIdStatus(ReadOnlySpan<byte> bytes) =>
         bytes is [Mark, _, (byte)FrameKind.ReadIdStatus, ..];

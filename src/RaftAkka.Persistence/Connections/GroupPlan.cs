@@ -4,6 +4,7 @@ using RaftAkka.Hosting.Runtime;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Storage;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
@@ -153,6 +154,8 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
 
         // Handlers run where a call of the journal ends, which must not be a socket's thread.
         client = client with { Settings = client.Settings with { IsCalledOnPool = true } };
+        var calls = client.Settings with { PollsAtLeader = RequestFrame.IsReminderPoll };
+        client = client with { Settings = calls };
         return new GroupPlan(server, client with { ListenOn = listenOn }, isEmbedded)
         {
             ReadsBack = readsBack,

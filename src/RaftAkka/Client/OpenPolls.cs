@@ -74,7 +74,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
             if (call.HasEnded || call.IsCanceled) continue;   // The caller has canceled it.
 
             var anyServer = readers.AnswerAllQueries || call.Consistency == ReadConsistency.Stale;
-            if ((local.Ready ?? (anyServer ? readers.NextInTurn() : _leader)) is { } server) Send(call, server);
+            if ((PreferredFor(call) ?? (anyServer ? readers.NextInTurn() : _leader)) is { } server)
+                Send(call, server);
             else _unsent.Enqueue(call);
         }
     }
@@ -152,6 +153,12 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         foreach (var call in all) end(call);
     }
 
+    // A server that has just refused a poll is not preferred, so that its next refusal brings a pause.
+    private Connection? PreferredFor(ClientCall call) =>
+        _leader?.AvoidedUntil <= context.Now && context.Settings.PollsAtLeader?.Invoke(call.Body.Span) == true
+            ? _leader
+            : local.Ready;
+
     private bool IsOverdue(SentPoll poll) => poll.Due <= context.Now && !poll.At.IsBusy;
 
     private bool IsKept(SentPoll poll) => local.Is(poll.At.Session) || readers.Has(poll.At);
@@ -163,7 +170,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         var payload = CommandBatch.Encode(SessionId.None, default, [new Command(new SequenceNumber(1), call.Body)]);
         var number = context.NextRequest();
         var due = context.Now + ILongPolling.TimeMax + context.Settings.ServerTimeout;
-        _sent.Add(number, new SentPoll(call, server, due, WasPreferred: server == local.Ready));
+        _sent.Add(number, new SentPoll(call, server, due, WasPreferred: server == PreferredFor(call)));
         server.Tell(new SendQueries(number, payload, call.Consistency) { IsLongPoll = true });
     }
 

@@ -53,6 +53,12 @@ public sealed record RaftClientSettings
     internal TimeSpan WitnessInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// Names the polls that few commands end. They wait at the leader: a follower with any poll needs a
+    /// message for each commit, and applies each entry at once.
+    /// </summary>
+    internal Func<ReadOnlySpan<byte>, bool>? PollsAtLeader { get; init; }
+
+    /// <summary>
     /// The interval of the keep-alives that an idle client sends, which also renew its session. Default 5 s.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(5);

@@ -41,6 +41,54 @@ public sealed class LongPollTests : ClientTest
     }
 
     [Fact]
+    public void A_rare_poll_waits_at_the_leader_and_leaves_a_silent_one_when_the_local_server_names_the_next()
+    {
+        Settings = Settings with { PollsAtLeader = query => query.SequenceEqual("rare"u8) };
+        StartClientBeside(N3);
+        Poll("of a view");
+        Expect(N3);
+        var poll = Poll("rare");
+        Expect(N1);
+
+        N3.Says(new KeepAliveReply(View(term: 2, leader: N2)));
+        N2.Takes(View(term: 2, leader: N2));
+
+        N2.AnswersDone(Expect(N2));
+        AssertResult("rare!", poll);
+    }
+
+    [Theory, InlineData(ReadFrom.Leader), InlineData(ReadFrom.Any)]
+    public void A_rare_poll_that_all_servers_refuse_pauses(ReadFrom from)
+    {
+        Settings = Settings with { PollsAtLeader = _ => true, ReadFrom = from };
+        StartClientBeside(N3);
+        Poll("rare");
+        N1.Refuses(Expect(N1), RefusalReason.Busy);
+        N3.Refuses(Expect(N3), RefusalReason.Busy);
+
+        N1.Refuses(Expect(N1), RefusalReason.Busy);
+
+        AllHearNoQueries();
+    }
+
+    [Fact]
+    public void A_rare_poll_that_a_leader_in_the_same_process_refuses_pauses()
+    {
+        (Settings, Local) = (Settings with { PollsAtLeader = _ => true }, N1);
+        StartClientWithLeader();
+        Poll("rare");
+
+        // The client may know this server twice: as the leader, and as its neighbour.
+        Times(3, () =>
+        {
+            if (N1.Heard().OfType<SendQueries>().SingleOrDefault() is { } poll)
+                N1.Refuses(new Sent(poll.Batch, poll.Payload), RefusalReason.Busy);
+        });
+
+        AllHearNoQueries();
+    }
+
+    [Fact]
     public void The_leader_gets_a_poll_at_once_that_the_server_in_the_same_process_refuses()
     {
         StartClientBeside(N3);
