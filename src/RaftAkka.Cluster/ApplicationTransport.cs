@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using RaftAkka.Cluster.Aggregates.Sharding;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
@@ -48,6 +49,8 @@ internal static class ApplicationTransport
             ]);
 
         builder.AddHocon(Choice, HoconAddMode.Prepend).AddHocon(Defaults, HoconAddMode.Append);
+        if (string.IsNullOrEmpty(builder.Configuration.Value.GetString(RegionDispatcher.Key)))
+            builder.AddHocon(RegionDispatcher.Hocon, HoconAddMode.Prepend);
     }
 
     /// <summary>

@@ -21,9 +21,7 @@ internal sealed class LocalReplica(HostedGroup server, ReplicaFeed feed)
     {
         // A single caller runs the server on its own thread, which saves waking another. Under load, the
         // barrier waits behind the pool's work, so that more readers share it.
-        var isAlone = Thread.CurrentThread.IsThreadPoolThread && SynchronizationContext.Current is null
-            && ThreadPool.PendingWorkItemCount == 0;
-        if (isAlone) Send(waiter);
+        if (RunQueue.IsPoolIdle) Send(waiter);
         else PoolWork.Shared.Run(() => Send(waiter));
     }
 

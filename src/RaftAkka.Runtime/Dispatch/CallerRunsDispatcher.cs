@@ -26,7 +26,7 @@ internal sealed class CallerRunsDispatcherConfigurator : MessageDispatcherConfig
 /// actor after all others in the queue and after their output is sent. An actor that blocks, or takes
 /// milliseconds, belongs on another dispatcher.
 /// </remarks>
-internal sealed class CallerRunsDispatcher : DispatcherBase
+internal class CallerRunsDispatcher : DispatcherBase
 {
     /// <summary>The dispatcher of the server, its client sessions and a client.</summary>
     public const string Name = "raft.dispatcher";
@@ -78,8 +78,11 @@ internal sealed class CallerRunsDispatcher : DispatcherBase
         // This dispatcher owns no thread.
     }
 
-    private sealed class Start(CallerRunsDispatcher dispatcher, IRunnable run) : IThreadPoolWorkItem
+    /// <summary>Runs a mailbox, and the actors that it tells, on a thread without a run queue.</summary>
+    protected sealed class Start(CallerRunsDispatcher dispatcher, IRunnable run) : IRunnable
     {
+        public void Run() => Execute();
+
         public void Execute()
         {
             var queue = RunQueue.TryEnter()!;

@@ -42,6 +42,14 @@ internal sealed class RunQueue
     /// <summary>This thread's run queue; null if the thread has not called <see cref="TryEnter"/>.</summary>
     public static RunQueue? Current => _current is { _isDraining: true } queue ? queue : null;
 
+    /// <summary>
+    /// Whether this is a thread of the pool, and no other work waits for one. It then saves time by running
+    /// actors itself. Under load, their messages form larger batches in the pool's queue.
+    /// </summary>
+    public static bool IsPoolIdle => Thread.CurrentThread.IsThreadPoolThread
+        && SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default
+        && ThreadPool.PendingWorkItemCount == 0;
+
     /// <summary>Opens a run queue on this thread; null if it already has one.</summary>
     public static RunQueue? TryEnter()
     {

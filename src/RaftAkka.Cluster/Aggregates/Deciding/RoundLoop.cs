@@ -1,5 +1,6 @@
 using RaftAkka.Cluster.Aggregates.Requests;
 using RaftAkka.Cluster.Aggregates.Values;
+using RaftAkka.Dispatch;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
@@ -115,8 +116,22 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         }
         finally
         {
+            EndAndReply(progress, outcomes);
+        }
+    }
+
+    // The replies to other instances leave from this thread, after the lock.
+    private void EndAndReply(Progress progress, RoundOutcomes? outcomes)
+    {
+        var actors = RunQueue.IsPoolIdle ? RunQueue.TryEnter() : null;
+        try
+        {
             lock (gate)
                 if (progress.Phase != Phase.Abandoned) EndRound(outcomes ?? new());
+        }
+        finally
+        {
+            actors?.Drain();
         }
     }
 

@@ -94,8 +94,8 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
 
         var calls = new CallTable(instance.Scheduler);
         var shards = types.ToDictionary(type => type.Name, type => type.Options.Shards);
-        var replies = system.SystemActorOf(
-            Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local), InstanceActor.Name);
+        var ofReplies = Props.Create<InstanceActor>(calls, shards).WithDeploy(Deploy.Local);
+        var replies = system.SystemActorOf(RegionDispatcher.Join(system, ofReplies), InstanceActor.Name);
         var connection = JournalConnection.Of(system, RaftReminders.Get(system).Settings.Journal);
         var network = new InstanceNetwork(system, replies, stages, closed, connection.Release.Gate);
         var regions = types.ToDictionary(

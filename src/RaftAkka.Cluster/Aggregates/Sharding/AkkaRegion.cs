@@ -41,9 +41,9 @@ internal sealed class AkkaRegion
         Path = PathOf(system, name);
         IsProxy = Role is not "" && !Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(Role);
         Collision = ClusterPart.FindCollision("aggregate", name, earlier);
+        var shard = Props.Create<ShardActor>(_shards.Task).WithDeploy(Deploy.Local);
         Actor = Collision is not null ? system.DeadLetters : sharding.Start(
-            type, Props.Create<ShardActor>(_shards.Task).WithDeploy(Deploy.Local), settings,
-            new ActorPerShard(),
+            type, RegionDispatcher.Join(system, shard), settings, new ActorPerShard(),
             new ReadyFirstAllocation(
                 sharding.DefaultShardAllocationStrategy(settings), stages.Of, closed.HasAny),
             ShardActor.HandOff);

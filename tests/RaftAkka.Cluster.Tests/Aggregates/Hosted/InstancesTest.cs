@@ -23,6 +23,8 @@ public abstract class InstancesTest : IAsyncLifetime, IDisposable
 
     private protected int ServerCount { get; set; } = 1;
 
+    private protected bool? UseRaftTransport { get; set; }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public virtual async Task DisposeAsync()
@@ -58,6 +60,7 @@ public abstract class InstancesTest : IAsyncLifetime, IDisposable
         var started = Task.Run(() => AggregateApplication.StartAsync(
             cluster =>
             {
+                cluster.UseRaftTransport = UseRaftTransport;
                 cluster.Servers.Add(string.Join(',', servers));
                 if (number < servers.Length)
                     (cluster.DataDirectory, cluster.Address) = (_folder[$"{number}"], servers[number]);
