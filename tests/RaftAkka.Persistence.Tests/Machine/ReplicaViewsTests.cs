@@ -3,7 +3,6 @@ using RaftAkka.JournalTesting;
 using RaftAkka.Machine;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
-using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;

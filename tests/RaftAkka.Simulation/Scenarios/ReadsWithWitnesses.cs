@@ -6,7 +6,6 @@ using RaftAkka.Settings;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Worlds;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Scenarios;

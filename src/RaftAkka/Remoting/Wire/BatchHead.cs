@@ -42,7 +42,8 @@ internal readonly record struct BatchHead(
         OfCommands(message.Batch, message.TraceParent, message.IsUrgent);
 
     public static BatchHead Of(SendQueries message) => OfQueries(
-        message.Batch, message.Consistency, message.AnswerPartBytes, message.IsLongPoll, message.HasWitnesses);
+        message.Batch, message.Consistency, message.AnswerPartBytes, message.IsLongPoll,
+        message.HasWitnesses);
 
     /// <summary>The size of the message with this head and a payload.</summary>
     public long SizeWith(int payloadBytes) => (long)BytesBefore(payloadBytes) + payloadBytes;
