@@ -87,7 +87,7 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
 
         lock (_waiting)
         {
-            if (_waitingBytes + snapshot.Size > WaitingBytesMax) return;
+            if (_waitingBytes >= WaitingBytesMax) return;
 
             _waiting.Enqueue(snapshot);
             _waitingBytes += snapshot.Size;
