@@ -58,7 +58,7 @@ internal static class LinkTimes
             akka.remote.retry-gate-closed-for = 500 ms
             akka.remote.dot-netty.tcp.applied-adapters = [raft-lasting]
 
-            # Each connection wakes twice in this time. Its acknowledgement still precedes a resend after 2 s.
+            # Each connection wakes twice in this time.
             akka.remote.system-message-ack-piggyback-timeout = 1 s
 
             # Akka times this with the calendar clock, and then quarantines. The adapter has its own limit.
