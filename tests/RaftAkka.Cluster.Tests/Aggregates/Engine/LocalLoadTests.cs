@@ -180,14 +180,14 @@ public sealed class LocalLoadTests : LocalLoadTest
         ids.ForEach(id => FromCopy(id));
         Assert.Equal(SnapshotWriter.SavesOfLoadsMax, held.Count);
         Erase(ids[^1]);
-        while (held.TryDequeue(out var save)) Do(save.SetResult);
+        while (held.TryPop(out var save)) Do(save.SetResult);
 
         Assert.Equal(ids.Count - 1, Link.Requests.Count(one => one is StoreSnapshot));
         Assert.Empty(Log.Lines);
     }
 
     [Theory]
-    [InlineData(false, SnapshotWriter.SavesOfLoadsMax + 10), InlineData(true, SnapshotWriter.SavesMax)]
+    [InlineData(false, SnapshotWriter.SavesOfLoadsMax + 11), InlineData(true, SnapshotWriter.SavesMax)]
     public void Waiting_snapshots_have_a_budget_and_none_waits_while_memory_is_short(bool isShort, int saved)
     {
         var ids = Enumerable.Range(0, SnapshotWriter.SavesOfLoadsMax + 12).Select(at => $"c{at}").ToList();
@@ -199,7 +199,7 @@ public sealed class LocalLoadTests : LocalLoadTest
         var held = HoldSaves();
 
         ids.ForEach(id => End(Ask(new GetFirstLetter(), id)));
-        while (held.TryDequeue(out var save)) Do(save.SetResult);
+        while (held.TryPop(out var save)) Do(save.SetResult);
 
         Assert.Equal(saved, Link.Requests.Count(one => one is StoreSnapshot));
     }
@@ -249,15 +249,16 @@ public sealed class LocalLoadTests : LocalLoadTest
         Assert.Equal(["a", "b", "c", "D"], FromHome());
     }
 
-    private Queue<TaskCompletionSource> HoldSaves()
+    // The latest save ends first. Over eight large ones at once would wait on the real thread pool.
+    private Stack<TaskCompletionSource> HoldSaves()
     {
-        var held = new Queue<TaskCompletionSource>();
+        var held = new Stack<TaskCompletionSource>();
         Link.BeforeEach = request =>
         {
             if (request is not StoreSnapshot) return Task.CompletedTask;
 
-            held.Enqueue(new TaskCompletionSource());
-            return held.Last().Task;
+            held.Push(new TaskCompletionSource());
+            return held.Peek().Task;
         };
         return held;
     }
