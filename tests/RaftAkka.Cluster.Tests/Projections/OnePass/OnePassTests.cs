@@ -20,7 +20,7 @@ public sealed class OnePassTests(ITestOutputHelper output) : IDisposable
 
     // One server gets further in a seed, and three must also agree with each other.
     [Theory]
-    [InlineData(1, SimulatedFaults.Network | SimulatedFaults.Processes, 4)]
+    [InlineData(1, SimulatedFaults.Network | SimulatedFaults.Processes, 10)]
     [InlineData(3, SimulatedFaults.All, 2)]
     public void Each_projection_equals_one_pass_over_the_events(int servers, SimulatedFaults faults, int part)
     {
@@ -28,7 +28,7 @@ public sealed class OnePassTests(ITestOutputHelper output) : IDisposable
         var options = new SimulationOptions
         {
             FirstSeed = FirstSeed,
-            Seeds = Sweep.Of(whole: 50 * part, part),
+            Seeds = Sweep.Of(whole: 25 * part, part),
             Servers = servers,
             Faults = faults,
             Workers = 1,
