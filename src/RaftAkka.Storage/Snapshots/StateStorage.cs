@@ -16,7 +16,7 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     private readonly Lazy<IStorageEngine?> _engine = new(create);
     private volatile bool _isStopping;
 
-    /// <summary>Held by whoever uses the working copy, which must not be disposed meanwhile.</summary>
+    /// <summary>Each user of the working copy holds it, so that the copy is not disposed.</summary>
     public Lock InUse { get; } = new();
 
     /// <summary>Held while a checkpoint is added, and while those without a snapshot are deleted.</summary>
