@@ -92,6 +92,13 @@ internal sealed class Site(string host = OwnNetwork.Host, int port = 4051) : IAs
     public async ValueTask DisposeAsync()
     {
         while (_stops.TryPop(out var stop)) await stop();
-        _folder.Dispose();
+        try
+        {
+            _folder.Dispose();
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // A server without a host removes its working copy just after its actor system has ended.
+        }
     }
 }
