@@ -10,6 +10,9 @@ internal sealed partial class ProtocolChecks
     private const long MessageSlack = 64 * 1024;
     private const long CommandSlack = 8 * 1024;
 
+    // A leader below its limit accepts a batch of any size. Beyond a large one, this allows for its own entries.
+    private const long OwnEntriesSlack = 1024;
+
     // While a server handles a LogWritten: the number of acceptances that may have waited for it.
     private (ServerId Server, long Left)? _releases;
 
@@ -39,8 +42,10 @@ internal sealed partial class ProtocolChecks
             $"{shadow.WaitingBytes} bytes wait for the disk of {shadow.Server}; its limit is {limit}");
         if (!leads) return;
 
-        _violations.Require(shadow.UnfedBytes <= UncommittedBytesMax + CommandSlack, "what waits to be committed is bounded",
-            $"{shadow.UnfedBytes} bytes that {shadow.Server} took wait to be committed and applied; its limit is "
+        var (unfed, largest) = shadow.UnfedBytes;
+        var slack = Math.Max(CommandSlack, largest + OwnEntriesSlack);
+        _violations.Require(unfed <= UncommittedBytesMax + slack, "what waits to be committed is bounded",
+            $"{unfed} bytes that {shadow.Server} took wait to be committed and applied; its limit is "
             + $"{UncommittedBytesMax}");
     }
 

@@ -54,16 +54,16 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     /// <summary>The bytes of entries that are on their way to the disk.</summary>
     public long WaitingBytes => _pending.Sum(write => (long)write.Entries.RecordBytes);
 
-    /// <summary>The bytes of entries of the present term that the running server has not given its machine.</summary>
-    public long UnfedBytes
+    /// <summary>The sizes of the entries of the present term that the running server has not given its machine.</summary>
+    public (long Total, int Largest) UnfedBytes
     {
         get
         {
-            var bytes = 0L;
+            var bytes = (Total: 0L, Largest: 0);
             for (var index = Submitted.LastIndex; index > Fed && Submitted.At(index) is { } stamp; index = index.Previous)
             {
                 if (stamp.Term != State.Term) break;
-                bytes += stamp.RecordBytes;
+                bytes = (bytes.Total + stamp.RecordBytes, Math.Max(bytes.Largest, stamp.RecordBytes));
             }
 
             return bytes;
