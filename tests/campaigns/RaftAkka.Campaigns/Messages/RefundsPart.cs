@@ -11,6 +11,7 @@ internal sealed class RefundsPart(MessageCluster cluster)
     // The customers use the other two.
     private const int Victim = 2;
 
+    private const int Rounds = 3;
     private const long DriverBytes = 200_000_000;
 
     private static readonly TimeSpan PurchaseInterval = TimeSpan.FromMilliseconds(20);
@@ -27,15 +28,56 @@ internal sealed class RefundsPart(MessageCluster cluster)
         GC.TryStartNoGCRegion(DriverBytes);
 
         // A cold service spends its cores on .NET's compiler.
-        await BuyDuringAsync(RefundAsync("warm-up", count, kills: false));
-        var usual = await BuyDuringAsync(Task.Delay(TimeSpan.FromSeconds(count / 100.0)));
-        var refunding = RefundAsync("refunds", count, kills);
-        var meanwhile = await BuyDuringAsync(refunding);
-        MessageCluster.Say($"p99 of purchases: {usual:0.0} ms before, {meanwhile:0.0} ms meanwhile");
+        await RefundBesidePurchasesAsync("warm-up", count, kills: false, times: []);
 
         // A kill delays purchases by itself.
-        var violations = await refunding;
-        return kills || meanwhile <= 1.5 * usual ? violations : [.. violations, "purchases were slowed"];
+        if (kills) return await RefundBesidePurchasesAsync("refunds", count, kills, times: []);
+
+        // The 99th percentile of one round rests on a dozen purchases, and the machine's speed drifts.
+        List<double> usual = [], besideWrites = [], besideRefunds = [];
+        var violations = new List<string>();
+        for (var round = 1; round <= Rounds; round++)
+        {
+            usual.AddRange(await BuyDuringAsync(Task.Delay(TimeSpan.FromSeconds(count / 100.0))));
+            besideWrites.AddRange(await BuyDuringAsync(WriteAsync($"writes{round}", count)));
+            violations.AddRange(
+                await RefundBesidePurchasesAsync($"refunds{round}", count, kills, besideRefunds));
+        }
+
+        MessageCluster.Say($"purchases alone: {Describe(usual)}");
+        MessageCluster.Say($"beside plain writes: {Describe(besideWrites)}");
+        MessageCluster.Say($"beside refunds: {Describe(besideRefunds)}");
+        var isSlowed = Percentile(besideRefunds, 99) > 1.5 * Percentile(usual, 99);
+        return isSlowed ? [.. violations, "purchases were slowed"] : [.. violations];
+    }
+
+    private static double Percentile(IReadOnlyCollection<double> times, int percent) =>
+        times.Order().ElementAt((times.Count - 1) * percent / 100);
+
+    private static string Describe(IReadOnlyCollection<double> times) =>
+        $"median {Percentile(times, 50):0.0} ms, p90 {Percentile(times, 90):0.0} ms, "
+        + $"p99 {Percentile(times, 99):0.0} ms";
+
+    // The least that refunds can cost on this machine: one write for each, at their pace.
+    private async Task WriteAsync(string show, int count)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(33));
+        var writes = new List<Task>();
+        foreach (var some in Enumerable.Range(0, count).Chunk(3))
+        {
+            await timer.WaitForNextTickAsync();
+            writes.AddRange(some.Select(number => cluster.PostAsync($"purchases/{show}-{number}")));
+        }
+
+        await Task.WhenAll(writes);
+    }
+
+    private async Task<string[]> RefundBesidePurchasesAsync(
+        string show, int count, bool kills, List<double> times)
+    {
+        var refunding = RefundAsync(show, count, kills);
+        times.AddRange(await BuyDuringAsync(refunding));
+        return await refunding;
     }
 
     private async Task<string[]> RefundAsync(string show, int count, bool kills)
@@ -68,8 +110,8 @@ internal sealed class RefundsPart(MessageCluster cluster)
             Within.Eventually($"{wanted} are refunded", () => provider.Counts.Refunded >= wanted, Patience);
     }
 
-    // Returns the 99th percentile in milliseconds. No purchase waits for an earlier one.
-    private async Task<double> BuyDuringAsync(Task work)
+    // Returns the milliseconds of each. No purchase waits for an earlier one.
+    private async Task<double[]> BuyDuringAsync(Task work)
     {
         var purchases = new List<Task<double>>();
         using var timer = new PeriodicTimer(PurchaseInterval);
@@ -77,11 +119,12 @@ internal sealed class RefundsPart(MessageCluster cluster)
         while (await timer.WaitForNextTickAsync() && !work.IsCompleted);
 
         await work;
-        var sorted = (await Task.WhenAll(purchases)).Index().OrderBy(one => one.Item).ToList();
-        var slowest = sorted[((sorted.Count - 1) * 99 / 100)..];
-        MessageCluster.Say("the slowest purchases: " + string.Join(", ", slowest.OrderBy(one => one.Index)
-            .Select(one => $"{one.Item:0} ms at {(one.Index * PurchaseInterval).TotalSeconds:0.0} s")));
-        return slowest[0].Item;
+        var times = await Task.WhenAll(purchases);
+        var p99 = Percentile(times, 99);
+        var slowest = times.Index().Where(one => one.Item >= p99)
+            .Select(one => $"{one.Item:0} ms at {(one.Index * PurchaseInterval).TotalSeconds:0.0} s");
+        MessageCluster.Say($"purchases: {Describe(times)}; the slowest: {string.Join(", ", slowest)}");
+        return times;
     }
 
     private async Task<double> BuyAsync(int number)
