@@ -18,8 +18,9 @@ public sealed class CommandReferenceTests
         string[] paragraphs =
         [
             "# Command reference",
-            "This page lists the commands of both tools. `CommandReferenceTests` generates it from their "
-                + "help.",
+            "This page lists the commands of both tools, with their arguments and options. A command's "
+                + "`--help` explains each of those, and has its exit statuses and examples. "
+                + "`CommandReferenceTests` generates this page from that help.",
             .. main.Paragraphs(),
             .. journal.Paragraphs(),
         ];
