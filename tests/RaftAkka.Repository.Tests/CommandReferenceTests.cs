@@ -4,7 +4,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Repository.Tests;
 
-/// <summary>The command reference says what the help of both tools says.</summary>
+/// <summary>The command reference has the summaries and option names of both tools' help.</summary>
 public sealed class CommandReferenceTests
 {
     private const string Page = "docs/reference/commands.md";

@@ -26,7 +26,9 @@ internal sealed partial class ToolChapter
         _tool = tool;
         _earlier = earlier;
         _verbs = [.. Below("", tool)];
-        _commonOptions =
+
+        // A twin must leave out the same options, or its section would lack some.
+        _commonOptions = earlier?._commonOptions ??
         [
             .. _verbs.SelectMany(named => OptionsOf(named.Verb)).CountBy(Label)
                 .Where(option => option.Value > _verbs.Count / 3).Select(option => option.Key),
