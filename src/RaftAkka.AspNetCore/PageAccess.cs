@@ -59,9 +59,9 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
     }
 
     /// <summary>
-    /// The same for the page's data. With the application's CORS policy, another web site could read that in
-    /// an operator's browser. The page's own reads have no <c>Origin</c>, unlike those of its scripts, so a
-    /// proxy that changes <c>Host</c> does no harm.
+    /// The same check for the page's data. With the application's CORS policy, another web site could read
+    /// the data in an operator's browser. The page's own data requests have no <c>Origin</c>, unlike the
+    /// requests for its scripts, so a proxy that changes <c>Host</c> does no harm.
     /// </summary>
     public Refusal? RefuseData(HttpContext context) =>
         Refuse(context) ?? (HasForeignOrigin(context.Request) ? ForeignOrigin : null);

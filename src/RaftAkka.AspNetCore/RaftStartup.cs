@@ -26,7 +26,8 @@ public static class RaftStartup
         builder.Services.AddLogging()
             .AddHostedService(services => start.Of(services.GetRequiredService<IHostApplicationLifetime>()));
 
-        // Under a key, the container still creates and disposes the application's own factory.
+        // Re-register the application's own factory as a keyed service, so that the container still creates
+        // and disposes it.
         var own = builder.Services.Last(
             service => service.ServiceType == typeof(ILoggerFactory) && !service.IsKeyedService);
         builder.Services.Add(own switch

@@ -32,10 +32,12 @@ internal sealed class StartLoggers(ILoggerFactory loggers, StartWatch start) : I
                 return;
             }
 
-            // After this call, Akka's service would print the trace to the console, and then rethrow.
+            // Throw from here, because after this call Akka's service would print the trace to the console,
+            // and then rethrow.
             if (isOfAkkasService) ExceptionDispatchInfo.Throw(exception!);
 
-            // The host rethrows too. Any other part may go on after its error, so its line must stay.
+            // The host rethrows too. Any other component may continue after its error, so its message is
+            // still logged.
             if (eventId.Name != HostsFailure) logger.Log(logLevel, eventId, message, null, (text, _) => text);
         }
 

@@ -22,7 +22,7 @@ internal sealed class StartWatch : IHostedService
             ? null
             : ConfigurationErrors.Explain(failure);
 
-    /// <summary>The runtime prints an unhandled exception, and aborts, only after this handler.</summary>
+    /// <summary>This handler runs before the runtime prints an unhandled exception and aborts.</summary>
     public void ExitIfRefused(object sender, UnhandledExceptionEventArgs unhandled)
     {
         if (Explain(unhandled.ExceptionObject as Exception) is not { } message) return;
