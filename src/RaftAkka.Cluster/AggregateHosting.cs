@@ -22,7 +22,7 @@ public static class AggregateHosting
     /// <c>raft-aggregates</c>. <c>AddAkka</c> must call <c>WithRaftCluster</c> and <c>WithTypedValues</c>.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="name">Such as <c>wallet</c>. It is the default of its prefix and its region.</param>
+    /// <param name="name">A name such as <c>wallet</c>. The id prefix and the region default to it.</param>
     /// <param name="configure">Changes the options; null for the defaults.</param>
     /// <returns>The same services.</returns>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
@@ -51,9 +51,9 @@ public static class AggregateHosting
     }
 
     /// <summary>
-    /// Says which headers each command of every aggregate gets. They are stored with its events, and pass on
-    /// to its messages and reminders between aggregates, and to their events. A later call replaces an
-    /// earlier one.
+    /// Sets the headers that each command of every aggregate gets. They are stored with its events, and
+    /// propagate to messages and reminders between aggregates, and to the events that those cause. A later
+    /// call replaces an earlier one.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="headers">

@@ -77,7 +77,7 @@ public sealed class RaftClusterOptions
 
     /// <summary>
     /// If false, empty servers always wait for <c>raftakka-journal init</c>, also in Development or with
-    /// <see cref="InitializeUntil"/>. True is no permit. Default true.
+    /// <see cref="InitializeUntil"/>. True alone does not permit initialization. Default true.
     /// </summary>
     public bool? AutoInitialize { get; set; }
 

@@ -29,13 +29,13 @@ public abstract class Aggregate
     internal abstract Type StateType { get; }
 
     /// <summary>
-    /// Raise it if a setting changes what <c>Apply</c> or an upcaster makes of old events. A change of their
-    /// code replays the events by itself. Default 1.
+    /// Increment it if a setting changes how <c>Apply</c> or an upcaster treats old events. A change of their
+    /// code triggers a replay automatically. Default 1.
     /// </summary>
     protected virtual int StateVersion => 1;
 
     /// <summary>
-    /// What becomes of a message or a reminder that arrives for an erased id, until that id stores an event
+    /// What happens to a message or a reminder that arrives for an erased id, until that id stores an event
     /// again. Default: it is parked. The value must be the same for all objects of the class.
     /// </summary>
     protected virtual ErasedIdMessages MessagesAfterErase => ErasedIdMessages.Park;
@@ -278,8 +278,8 @@ public abstract class Aggregate<TState> : Aggregate
             With(new ReminderStep(message: null, self => ReminderChange.Cancel(self, name)));
 
         /// <summary>
-        /// Gives all events, messages and reminders of the decision these headers, in place of those of its
-        /// command or message. <see cref="EventHeaders.Empty"/> clears them. The chain's last call counts.
+        /// Replaces the headers of the command or message with these, for all events, messages and reminders
+        /// of the decision. <see cref="EventHeaders.Empty"/> clears them. The last call in the chain wins.
         /// </summary>
         [Pure]
         public Changes WithHeaders(EventHeaders headers)
@@ -289,7 +289,7 @@ public abstract class Aggregate<TState> : Aggregate
         }
 
         /// <summary>Ends the chain with an answer. The caller gets it once all is stored.</summary>
-        /// <param name="answer">Computes it from the state after the events.</param>
+        /// <param name="answer">Computes the answer from the state after the events.</param>
         [Pure]
         public Decision<TAnswer> ThenAnswer<TAnswer>(Func<TState, TAnswer> answer)
         {

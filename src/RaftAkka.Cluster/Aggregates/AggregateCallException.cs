@@ -6,7 +6,9 @@ public enum AggregateFailure
     /// <summary>The command may have taken effect, or may still do so. Retry it with the same key.</summary>
     OutcomeUnknown = 0,
 
-    /// <summary>The handler has returned <c>Refuse</c>. A retry with the same key gets the same.</summary>
+    /// <summary>
+    /// The handler has returned <c>Refuse</c>. A retry with the same key gets the same refusal.
+    /// </summary>
     Refused = 1,
 
     /// <summary>Another command, user or tenant has used the key. This call has stored nothing.</summary>
@@ -31,8 +33,8 @@ public enum AggregateFailure
     EventsDeleted = 8,
 
     /// <summary>
-    /// A read of the history, or a query at a version, names a version that an erase or a restore has taken,
-    /// or has met one of those.
+    /// A read of the history, or a query at a version, asks for a version that an erase or a restore has
+    /// removed, or was interrupted by an erase or a restore.
     /// </summary>
     HistoryReplaced = 9,
 }

@@ -12,6 +12,8 @@ namespace RaftAkka.Cluster.Aggregates;
 /// time.
 /// </param>
 /// <param name="Event">The event, as <c>Apply</c> gets it.</param>
-/// <param name="Headers">Those of its command or message; empty if it has none.</param>
+/// <param name="Headers">
+/// The headers of the command or message that caused it; empty if there are none.
+/// </param>
 public sealed record AggregateEvent(
     long Version, DateTimeOffset Timestamp, object Event, EventHeaders Headers);

@@ -8,7 +8,7 @@ public sealed class AggregateOptions
     internal AggregateOptions(string name) => (Region, IdPrefix) = (name, $"{name}-");
 
     /// <summary>
-    /// Precedes an id to make its persistence id, by which views and tools know it. Default: the name and a
+    /// Is prepended to an id to form its persistence id, which views and tools use. Default: the name and a
     /// dash. If another class has a longer prefix that begins with this one, this class refuses the ids under
     /// that prefix.
     /// </summary>
@@ -38,28 +38,29 @@ public sealed class AggregateOptions
     public TimeSpan AnswerRetention { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// True lets an erase wait for the pending messages to its aggregate, and fail if one remains. False lets
-    /// it drop them at once, and lose their effect. Default true.
+    /// If true, an erase waits for the aggregate's pending messages, and fails if any remain. If false, the
+    /// erase drops them at once, so they are never handled. Default true.
     /// </summary>
     public bool FailEraseIfMessagesPending { get; set; } = true;
 
     /// <summary>
-    /// Gets an id whose events contradict a snapshot that an actor or an import has left, and chooses between
-    /// them. The journal records the choice for good. By default, the calls of such an id fail.
+    /// Is called with an id whose events contradict a snapshot from an actor or an import, and chooses which
+    /// to trust. The journal records the choice permanently. By default, calls to such an id fail.
     /// </summary>
     public Func<string, SnapshotChoice> OnSnapshotConflict { get; set; } = _ => SnapshotChoice.Fail;
 
     internal Dictionary<Type, Pace> Paces { get; } = [];
 
     /// <summary>
-    /// Limits the handlers of one type of messages or reminders at this class, in the whole cluster. The
-    /// others wait in the journal, which counts as neither time nor attempt.
+    /// Limits the concurrency and rate of this class's handlers for one type of message or reminder, across
+    /// the whole cluster. Excess messages wait in the journal; that uses up neither handler time nor
+    /// attempts.
     /// </summary>
     /// <typeparam name="TMessage">A type for which the class has a handler.</typeparam>
     /// <param name="concurrent">The most handlers that run at once; null for any number.</param>
     /// <param name="perSecond">
-    /// The most that begin in any second, from 0.0001 to 1,000,000; null for any rate. They are evenly
-    /// spread, and reach nine tenths of it.
+    /// The maximum number of handlers that start in any second, from 0.0001 to 1,000,000; null for no limit.
+    /// The starts are evenly spaced, and reach 90% of this rate.
     /// </param>
     /// <exception cref="ArgumentException">Both limits are null, or one is out of range.</exception>
     public void Limit<TMessage>(int? concurrent = null, double? perSecond = null)
@@ -71,7 +72,7 @@ public sealed class AggregateOptions
                 + FormattableString.Invariant($"'{perSecond}'. Give it concurrent from 1 on, perSecond from ")
                 + "0.0001 to 1,000,000, or both.");
 
-        // The end of a long name tells it from the others.
+        // Truncate from the left, because long type names differ at the end.
         var name = typeof(TMessage).ToString();
         Paces[typeof(TMessage)] = new Pace(
             name[^Math.Min(name.Length, 200)..], concurrent ?? long.MaxValue,

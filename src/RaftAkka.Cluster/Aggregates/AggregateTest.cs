@@ -8,7 +8,7 @@ namespace RaftAkka.Cluster.Aggregates;
 /// <summary>
 /// Runs an aggregate's handlers in a unit test, without an actor system. It checks each decision as
 /// production does, but serializes nothing and keeps no idempotency keys. The exception of a handler or of a
-/// check reaches the test as it is, and changes nothing.
+/// check propagates to the test unwrapped, and changes nothing.
 /// </summary>
 /// <typeparam name="TState">The aggregate's state.</typeparam>
 public sealed class AggregateTest<TState>
@@ -56,7 +56,7 @@ public sealed class AggregateTest<TState>
     /// <summary>The state after all events so far.</summary>
     public TState State { get; private set; }
 
-    /// <summary>Whether it is erased, and has had no event since.</summary>
+    /// <summary>Whether the aggregate was erased, and has stored no event since.</summary>
     public bool IsErased => _erasedThrough is not null && Version == 0;
 
     /// <summary>The events of the last command or message.</summary>
@@ -82,7 +82,8 @@ public sealed class AggregateTest<TState>
     }
 
     /// <summary>
-    /// Erases the state and the reminders. The version is 0 until the next event continues the numbers.
+    /// Erases the state and the reminders. The version is 0 until the next event, which continues the old
+    /// numbering.
     /// </summary>
     /// <returns>The same test.</returns>
     public AggregateTest<TState> GivenErase()
@@ -112,7 +113,9 @@ public sealed class AggregateTest<TState>
     /// Runs the handler of a message, and applies its decision. If the handler throws, the next delivery of
     /// an equal message has the next <see cref="HandlerContext.Attempt"/>.
     /// </summary>
-    /// <exception cref="InvalidOperationException">It is erased, and its class parks the message.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The aggregate is erased, and its class parks messages to erased ids.
+    /// </exception>
     public Task DeliverAsync(object message) => DecideAsync(InputKind.Message, message);
 
     /// <summary>Delivers a message whose handler reads <see cref="HandlerContext.SenderId"/>.</summary>

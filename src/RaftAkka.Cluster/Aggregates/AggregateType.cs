@@ -39,10 +39,10 @@ internal sealed class AggregateType
 
     /// <summary>Creates one object, so that a mistake in the class fails the application's start.</summary>
     /// <param name="type">The class.</param>
-    /// <param name="name">The name under which it is added.</param>
+    /// <param name="name">The name under which the class is registered.</param>
     /// <param name="options">Its options.</param>
     /// <param name="services">The application's services.</param>
-    /// <param name="prefixes">Those of all classes of the application.</param>
+    /// <param name="prefixes">The id prefixes of all aggregate classes in the application.</param>
     public AggregateType(
         Type type, string name, AggregateOptions options, IServiceProvider services,
         IEnumerable<string>? prefixes = null)

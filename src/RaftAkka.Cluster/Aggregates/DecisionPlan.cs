@@ -8,25 +8,29 @@ namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>Where and when a handler has decided.</summary>
 /// <param name="Self">The name under which its aggregate gets messages.</param>
-/// <param name="PersistenceId">That of its aggregate.</param>
+/// <param name="PersistenceId">The aggregate's persistence id.</param>
 /// <param name="Revision">The number that the decision would have.</param>
-/// <param name="Now">The time that the handler has got.</param>
+/// <param name="Now">The current time as the handler saw it.</param>
 /// <param name="HeaderBytes">The stored size of its input's headers.</param>
 internal readonly record struct DecisionOrigin(
     Recipient Self, string PersistenceId, long Revision, DateTimeOffset Now, int HeaderBytes);
 
 /// <summary>
-/// What the steps of a handler mean. It makes each check that needs no serializer, for production and for
-/// <see cref="AggregateTest{TState}"/> alike.
+/// Interprets the steps that a handler has returned. It runs every check that needs no serializer, both in
+/// production and in <see cref="AggregateTest{TState}"/>.
 /// </summary>
 internal sealed class DecisionPlan
 {
-    /// <summary>Such an answer fits Akka.Remote's frame together with its id, key and addresses.</summary>
+    /// <summary>
+    /// An answer of this size fits Akka.Remote's frame together with its id, key and addresses.
+    /// </summary>
     public const int AnswerBytesMax = 120_000;
 
     /// <param name="steps">What the handler has returned.</param>
     /// <param name="origin">Its aggregate.</param>
-    /// <param name="recipientOf">Finds a message's recipient, and throws if that cannot take it.</param>
+    /// <param name="recipientOf">
+    /// Finds a message's recipient, and throws if it cannot receive the message.
+    /// </param>
     /// <exception cref="ArgumentException">The decision cannot be stored.</exception>
     public DecisionPlan(List<Step> steps, DecisionOrigin origin, Func<SendStep, Recipient> recipientOf)
     {
@@ -70,7 +74,9 @@ internal sealed class DecisionPlan
     /// <summary>Its messages and its changes of reminders, in their order.</summary>
     public List<ReminderChange> Changes { get; } = [];
 
-    /// <summary>What <see cref="HeaderCodec"/> has written; null if it keeps those of its input.</summary>
+    /// <summary>
+    /// The headers as encoded by <see cref="HeaderCodec"/>; null if the decision keeps its input's headers.
+    /// </summary>
     public byte[]? Headers { get; }
 
     public AnswerStep? Answer { get; }
@@ -87,7 +93,8 @@ internal sealed class DecisionPlan
             : throw new ArgumentException(
                 $"The refusal has {bytes} bytes; the limit is {AnswerBytesMax}. Shorten its reason.");
 
-    // A write has the headers once, but each server stores all copies in one step.
+    // A write carries the headers once, but each server stores a copy for every event and message in one
+    // step.
     private static void RequireFewCopies(int headerBytes, long copies)
     {
         if (copies * headerBytes > JournalLimits.HeaderCopiesBytesMax)

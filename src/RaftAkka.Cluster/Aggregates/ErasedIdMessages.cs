@@ -1,7 +1,7 @@
 namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>
-/// What becomes of a message or a reminder whose recipient is erased, and has stored no event since. It does
+/// What happens to a message or a reminder whose recipient is erased, and has stored no event since. It does
 /// not apply to what that aggregate has sent to itself or scheduled after its erase.
 /// </summary>
 public enum ErasedIdMessages

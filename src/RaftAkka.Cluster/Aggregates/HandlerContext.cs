@@ -25,27 +25,28 @@ public sealed class HandlerContext
     public string Id { get; }
 
     /// <summary>
-    /// The number of the last event in the state that the handler has got; 0 without events, as after an
-    /// erase. Versions rise, but skip numbers after an erase or a restore, so that none means two states.
+    /// The number of the last event in the state that the handler received; 0 without events, as after an
+    /// erase. Versions rise, but skip numbers after an erase or a restore, so that no version stands for two
+    /// different states.
     /// </summary>
     public long Version { get; }
 
     /// <summary>
-    /// Whether the aggregate is erased, and has stored no event since. An event uses its id again.
+    /// Whether the aggregate is erased, and has stored no event since. Storing an event reuses the id.
     /// </summary>
     public bool IsErased { get; internal init; }
 
     /// <summary>
     /// The headers of the command, or of the decision that has sent the message or scheduled the reminder.
-    /// The handler's events and messages get them, too, unless it calls <c>WithHeaders</c>. They are empty
-    /// for a query.
+    /// The handler's events and messages inherit them unless it calls <c>WithHeaders</c>. They are empty for
+    /// a query.
     /// </summary>
     public EventHeaders Headers => field ??= _input.ReadHeaders();
 
     /// <summary>
-    /// The id of the aggregate that has sent the message; null for a command, a query and a reminder. If this
-    /// instance lacks the sender's class, it is the sender's whole persistence id. For a projection, it is
-    /// <c>projection:</c> and its name.
+    /// The id of the aggregate that has sent the message; null for a command, a query and a reminder. If the
+    /// sender's class is not registered on this instance, it is the sender's whole persistence id. For a
+    /// projection, it is <c>projection:</c> and its name.
     /// </summary>
     public string? SenderId => field ??= _input.FindSender();
 
@@ -64,7 +65,7 @@ public sealed class HandlerContext
     /// <summary>
     /// A key of 32 hexadecimal digits to pass on to another service. It is the same in each run for one
     /// command or message, and differs between aggregates even if their callers use the same key. The key of
-    /// a message or a reminder follows from the key of its cause, so it is also the same after a restore,
+    /// a message or a reminder is derived from the key of its cause, so it is also the same after a restore,
     /// unless the chain begins with a command without a key.
     /// </summary>
     public string IdempotencyKey => field ??= _input.MakeKey();

@@ -4,7 +4,9 @@ using System.Reflection;
 
 namespace RaftAkka.Cluster.Aggregates;
 
-/// <summary>Tells a unit test the handlers of another class, although it lacks its services.</summary>
+/// <summary>
+/// Discovers another aggregate's handlers for a unit test, which lacks that aggregate's services.
+/// </summary>
 internal static class HandlerSamples
 {
     private static readonly ConcurrentDictionary<Type, Handlers?> ByClass = new();

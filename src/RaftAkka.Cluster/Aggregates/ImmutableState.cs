@@ -30,8 +30,8 @@ internal sealed class ImmutableState(Assembly[] own)
 
     /// <param name="aggregate">The class.</param>
     /// <param name="state">Its state.</param>
-    /// <param name="application">Further assemblies whose private fields count.</param>
-    /// <exception cref="InvalidOperationException">The message names the member and the cure.</exception>
+    /// <param name="application">Further assemblies whose private fields are checked.</param>
+    /// <exception cref="InvalidOperationException">The message names the member and the fix.</exception>
     public static void Require(Type aggregate, Type state, IEnumerable<Assembly> application)
     {
         var check = new ImmutableState([state.Assembly, aggregate.Assembly, .. application]);
@@ -88,8 +88,9 @@ internal sealed class ImmutableState(Assembly[] own)
             : null;
     }
 
-    // An immutable type of a library may have private caches, so only its public surface counts. The
-    // application marks such a cache of its own. The field of an F# record ends in @, and is never readonly.
+    // An immutable type of a library may have private caches, so only its public members are checked. The
+    // application must mark its own caches as exempt. The field of an F# record ends in @, and is never
+    // readonly.
     private IEnumerable<(string Name, Type Type, bool IsWritable)> MembersOf(Type type) =>
         from field in Immutability.FieldsOf(type)
         let name = MemberFinder.NameOf(field).TrimEnd('@')

@@ -4,12 +4,14 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates;
 
-/// <summary>Refuses a class of aggregates whose replay would give another state than callers saw.</summary>
+/// <summary>
+/// Refuses a class of aggregates whose replay could produce a state different from the one that callers saw.
+/// </summary>
 internal static class ReplayCheck
 {
     /// <param name="type">The class.</param>
     /// <param name="application">The assemblies of the typed values.</param>
-    /// <exception cref="InvalidOperationException">The message names the member and the cure.</exception>
+    /// <exception cref="InvalidOperationException">The message names the member and the fix.</exception>
     public static void Require(AggregateType type, IReadOnlyList<Assembly> application)
     {
         ImmutableState.Require(type.Class, type.State, application);
@@ -27,7 +29,7 @@ internal static class ReplayCheck
     }
 
     // A handler is a method that the constructors turn into a function of a state, an input and perhaps a
-    // context. The code loads that method right before it creates the delegate.
+    // context. The IL loads that method right before it creates the delegate.
     private static IEnumerable<MethodBase> HandlersOf(ReplayedCode code) =>
         from method in code.UsesFrom(code.Classes.SelectMany(one => one.GetConstructors(Types.Own)))
             .Select(use => use.User).Distinct()

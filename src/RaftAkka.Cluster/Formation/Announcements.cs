@@ -12,7 +12,8 @@ namespace RaftAkka.Cluster.Formation;
 /// </summary>
 internal sealed class Announcements(LeaseStore store)
 {
-    // The value of an announcement. Without it, a node of 0.8.0 takes the writer for an older one.
+    // The value of an announcement. Without it, a node of 0.8.0 assumes that the writer runs an older
+    // release.
     private const string Format = "2";
 
     private static readonly TimeSpan AnswerInterval = TimeSpan.FromMilliseconds(500);

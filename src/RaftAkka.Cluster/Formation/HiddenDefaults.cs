@@ -5,8 +5,8 @@ using RaftAkka.Persistence;
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// Finds where one of Akka's files precedes our defaults, and so turns the journal or a lease off. A value
-/// that the application has set is its choice.
+/// Finds settings for which one of Akka's reference files overrides our defaults, which turns the journal or
+/// a lease off. A value that the application has set is not reported.
 /// </summary>
 /// <remarks>
 /// The cure is the single setting. Another order of the files would also change where sharding looks for its

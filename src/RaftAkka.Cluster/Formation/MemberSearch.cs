@@ -20,8 +20,8 @@ internal sealed class MemberSearch(Roster roster, LeaseKeeper keeper)
         lock (_starting) return _running is { IsCompleted: false } ? _running : _running = SearchAsync();
     }
 
-    // A restored or copied store also lists the original's members, which must get no commands from here.
-    // So this node registers for a moment, as one that wants to join does, and takes those that answer.
+    // A restored or copied store also lists the original's members, which must get no commands from here. So
+    // this node registers for a moment, like a joining node, and keeps only the members that answer.
     private async Task<List<Address>> SearchAsync()
     {
         var lease = await keeper.GrantAsync(TimeToLive, TimeToLive / 2).ConfigureAwait(false);

@@ -38,8 +38,8 @@ internal sealed class Membership(
     public JoinCheck? JoinCheck { get; init; }
 
     /// <summary>
-    /// The node joins only after this has ended. Sharding and singletons cannot place anything on a node that
-    /// is no member, so a refused release takes no work from the others.
+    /// The node joins only after this task has completed. Sharding and singletons cannot place anything on a
+    /// node that is no member, so a refused release takes no work from the others.
     /// </summary>
     public Task Admitted { get; init; } = Task.CompletedTask;
 

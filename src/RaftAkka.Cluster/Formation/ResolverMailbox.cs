@@ -8,9 +8,9 @@ using AkkaSettings = Akka.Actor.Settings;
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// Akka's Split Brain Resolver times its waits with the calendar clock. If that clock steps ahead while a
-/// member is unreachable, the resolver decides at once, before the link can heal or the store can evict one
-/// end. So this mailbox stops the resolver at a step, and a new one begins to wait.
+/// Akka's Split Brain Resolver times its waits with the wall clock. If that clock jumps ahead while a member
+/// is unreachable, the resolver decides at once, before the link can heal or the store can evict one end. So
+/// this mailbox stops the resolver when the clock jumps, and a new resolver restarts the wait.
 /// </summary>
 internal sealed class ResolverMailbox(AkkaSettings settings, Config config)
     : MailboxType(settings, config), IProducesMessageQueue<UnboundedDequeMessageQueue>
@@ -20,7 +20,7 @@ internal sealed class ResolverMailbox(AkkaSettings settings, Config config)
     private static readonly TimeSpan StepMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestartDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Runs the resolver with this mailbox, and replaces it after a step.</summary>
+    /// <summary>Runs the resolver with this mailbox, and restarts it after a clock jump.</summary>
     public static Props Supervise(Props resolver, Akka.Cluster.Cluster cluster) =>
         BackoffSupervisor.Props(Backoff.OnStop(
             resolver.WithMailbox(Id).WithDispatcher(cluster.Settings.UseDispatcher), "resolver", RestartDelay,
@@ -32,7 +32,7 @@ internal sealed class ResolverMailbox(AkkaSettings settings, Config config)
         : DequeWrapperMessageQueue(new UnboundedMessageQueue()), IMessageQueue,
             IUnboundedDequeBasedMessageQueueSemantics
     {
-        // The calendar time at which the monotonic clock began. Only a step changes it.
+        // The wall-clock time at which the monotonic clock started. Only a clock jump changes it.
         private DateTimeOffset _origin = time.Now - time.MonotonicClock;
 
         bool IMessageQueue.TryDequeue(out Envelope envelope)

@@ -42,7 +42,8 @@ internal sealed record RosterView(
 /// </remarks>
 internal sealed class Roster(IKeyValueClient store, string prefix, string self, Succession succession)
 {
-    // The value of every key but the reports. Without it, a node of 0.8.0 takes the writer for an older one.
+    // The value of every key but the reports. Without it, a node of 0.8.0 assumes that the writer runs an
+    // older release.
     private const string Format = "2";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);

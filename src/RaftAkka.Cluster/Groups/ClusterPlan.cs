@@ -63,8 +63,8 @@ internal sealed class ClusterPlan
     public string? DataDirectory => _location.DataDirectory;
 
     /// <summary>
-    /// Whether this node founds its groups if it has a <see cref="FoundingPermit"/>, or restored data. Never
-    /// from DNS records: two servers that each see only a part of them would found two clusters.
+    /// Whether this node bootstraps its groups if it has a <see cref="FoundingPermit"/>, or restored data.
+    /// Never from DNS records: two servers that each see only a part of them would bootstrap two clusters.
     /// </summary>
     public bool MayFound => _section.MayBegin && IsListed && !_location.HasDnsNames;
 

@@ -13,7 +13,7 @@ namespace RaftAkka.Cluster.Groups;
 /// <summary>Checks, before a node's groups start, what protects Raft's port and Akka.Remote's.</summary>
 internal static class ClusterPorts
 {
-    /// <returns>The two plans, with the cluster's rule.</returns>
+    /// <returns>The two plans, with the cluster's rule for port protection.</returns>
     /// <exception cref="RaftConfigurationException">A port lacks protection.</exception>
     public static (GroupPlan Journal, GroupPlan Store) Check(
         ActorSystem system, ClusterPlan plan, GroupPlan journal, GroupPlan store)

@@ -48,7 +48,8 @@ internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggin
         }
     }
 
-    // A journal that was restored, imported or moved here needs no permit, also for the leases that it lacks.
+    // A journal that was restored, imported or moved here needs no permit, even to bootstrap its missing
+    // lease store.
     private async Task<bool> MayFoundAsync() => journal.Server is { } own
         && (await own.Health.HasEntriesAsync(own.Settings.Cluster).ConfigureAwait(false)
             || own.Permit.IsValid(own.System.Scheduler.Now));
@@ -65,8 +66,8 @@ internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggin
         await AdoptRulesAsync(leases).ConfigureAwait(false);
     }
 
-    // The first erase or reminder then does not need an answer from every server. A leader of 0.8.0 refuses
-    // the level until every server has told its release.
+    // Adopts the feature level now, so that the first erase or reminder needs no answer from every server. A
+    // leader of 0.8.0 refuses the level until every server has reported its release.
     private async Task AdoptRulesAsync(LeaseStore leases)
     {
         while (!leases.IsDisposed)

@@ -9,7 +9,7 @@ namespace RaftAkka.Cluster.Groups;
 /// </summary>
 internal static class MissingBackups
 {
-    /// <summary>Warns if this node hosts a journal whose target is neither set nor off.</summary>
+    /// <summary>Warns if this node hosts a journal whose backup target is neither set nor off.</summary>
     public static void Warn(ServerPlan? journal, ILoggingAdapter log)
     {
         if (journal is not null && !journal.Values.Has(EmptyTarget.Key))

@@ -15,7 +15,7 @@ namespace RaftAkka.Cluster.Lifetime;
 
 /// <summary>
 /// Lets recoveries wait until the journal has answered, and has admitted the release. The journal needs other
-/// instances, which may start minutes later, and Akka stops an actor for good if its recovery fails.
+/// instances, which may start minutes later, and Akka stops an actor permanently if its recovery fails.
 /// </summary>
 internal sealed class ColdStart
 {

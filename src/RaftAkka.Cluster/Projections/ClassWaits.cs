@@ -9,12 +9,13 @@ using RaftAkka.Persistence.Handling;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
-/// Keeps the workers of a projection from passing over an event that another release takes, because all
+/// Keeps the workers of a projection from skipping an event that another release handles, because all
 /// releases share one offset. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A release records its classes in the catalog before its first write. So a catalog that is read after an
-/// event has the list of the event's writer. Without a catalog, a worker waits at a new class that it lacks.
+/// event includes the class list of the event's writer. Without a catalog, a worker waits at a new class that
+/// it lacks.
 /// </remarks>
 internal sealed class ClassWaits(ProjectionPlan plan)
 {
@@ -51,8 +52,10 @@ internal sealed class ClassWaits(ProjectionPlan plan)
     }
 
     /// <summary>Call it on the handler's thread, because it runs serializers and adapters.</summary>
-    /// <returns>The parts, if the worker may pass over those that its handler does not get.</returns>
-    /// <exception cref="EventWaitsException">Another release takes the event, or a part.</exception>
+    /// <returns>The event's parts, if the worker may skip those that its handler does not get.</returns>
+    /// <exception cref="EventWaitsException">
+    /// Another release handles the event, or one of its parts.
+    /// </exception>
     public IEnumerable<EventEnvelope> Check(PendingEvent pending, IEnumerable<EventEnvelope> unread)
     {
         if (!pending.IsDoubtful) return unread;
@@ -74,7 +77,7 @@ internal sealed class ClassWaits(ProjectionPlan plan)
         }
         catch (SerializationException) when (IsUnknown(pending, stored))
         {
-            // As a failed attempt, it would be skipped with ProjectionFailure.Skip.
+            // Wait instead of failing, because ProjectionFailure.Skip would skip a failed event.
             WaitIfTaken(pending, stored.Name, onlyLater: false);
             if (lists.DroppedAt(stored.Name) is null) throw;
 
@@ -91,7 +94,7 @@ internal sealed class ClassWaits(ProjectionPlan plan)
 
     private static string Shown(string stored) => ProjectionText.Line(stored, ShownBytesMax);
 
-    // A mender that has failed is a failure of this release, and no reason to wait.
+    // A failed upcaster is a fault of this release, and no reason to wait.
     private bool IsUnknown(PendingEvent pending, StoredType stored) =>
         Types.Lacks(stored) && FailureOf(pending) is { IsOfMender: false };
 
@@ -118,7 +121,8 @@ internal sealed class ClassWaits(ProjectionPlan plan)
         return _latest = new(catalog, reader, new ReaderPart(reader, journal, plan.Payloads).EntryName);
     }
 
-    // Whether this release has left out the event's id, or its own code has made nothing listed of the event.
+    // Whether this release excludes the event on purpose: it does not read the id, or its own adapter or
+    // upcaster has converted the event to no listed type.
     private bool Overrules(PendingEvent pending, StoredType stored) => !Types.ReadsIdOf(pending.Record.Span)
         || (stored.FindClass(plan.Payloads) is { } type
             ? plan.Adapters.Get(type) is not IdentityEventAdapter

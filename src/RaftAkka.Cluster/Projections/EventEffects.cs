@@ -61,7 +61,8 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
 
     public void ChangeReminder(ReminderChange change)
     {
-        // As a failed attempt, ProjectionFailure.Skip would skip each event of a program for 0.8.0.
+        // Wait instead of failing: ProjectionFailure.Skip would skip every event of a program written for
+        // 0.8.0.
         if (change is { Action: ReminderAction.Schedule, Due: null, Delay.Ticks: 0, Interval: null }
             && IsForAggregate(change))
             throw new EventWaitsException(
@@ -120,7 +121,8 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
         return bytes;
     }
 
-    // Only aggregates pass headers on, and other recipients may run where nobody can read them.
+    // Only messages to aggregates get headers. Other recipients ignore them, and may run where they cannot be
+    // read.
     private byte[] Encode(ReminderChange change, Pace? pace = null)
     {
         var bytes = plan.EncodeReminder(change);
@@ -140,7 +142,7 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     private void Watch(object? value, byte[] encoded) =>
         (_values ??= new MutableValues(plan.Payloads)).Add(value, encoded);
 
-    // The command has room for this beyond the limit of the event's bytes.
+    // The id does not count towards the event's size limit: the command has extra space for it.
     private byte[] ReserveId()
     {
         var id = handled.ReadId();

@@ -14,6 +14,8 @@ internal interface IAggregateRecipients
     bool Includes(Recipient recipient);
 
     /// <summary>Makes the checks of an aggregate's <c>Send</c>, and throws if one of them fails.</summary>
-    /// <returns>With the limit of that type of message; null while the aggregates have not started.</returns>
+    /// <returns>
+    /// The recipient, and the limit for that message type; null until the aggregates have started.
+    /// </returns>
     (Recipient, Pace?)? RecipientOf(Type aggregate, string id, object message);
 }

@@ -6,7 +6,9 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Projections;
 
-/// <summary>Notices that a handler has changed an event or a message after the call that took it.</summary>
+/// <summary>
+/// Detects that a handler has mutated an event or a message after passing it to the context.
+/// </summary>
 internal sealed class MutableValues(Payloads payloads)
 {
     private static readonly ConcurrentDictionary<Type, bool> IsImmutable = new();
@@ -14,7 +16,7 @@ internal sealed class MutableValues(Payloads payloads)
     private readonly List<(object Value, byte[] Encoded)> _values = [];
 
     /// <param name="value">An event as its adapter has returned it, or a message.</param>
-    /// <param name="encoded">Its effect, which ends with the serializer's bytes.</param>
+    /// <param name="encoded">The encoded effect, which ends with the value's serialized bytes.</param>
     public void Add(object? value, byte[] encoded)
     {
         while (value is Tagged tagged) value = tagged.Payload;
@@ -25,7 +27,7 @@ internal sealed class MutableValues(Payloads payloads)
         if (encoded.EndsWith(BytesOf(value))) _values.Add((value, encoded));
     }
 
-    /// <exception cref="InvalidOperationException">A value now has other bytes.</exception>
+    /// <exception cref="InvalidOperationException">A value now serializes to different bytes.</exception>
     public void RequireUnchanged()
     {
         foreach (var (value, encoded) in _values)

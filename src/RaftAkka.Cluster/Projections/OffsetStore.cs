@@ -98,7 +98,8 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         effects.AddRange(totals.Dictionary.Select(total => new AddToTotal(total.Key, total.Value)));
         if (note is not null) effects.Add(note);
 
-        // Messages need the list's feature level, so the servers refuse them until they adopt it.
+        // Messages need the same feature level as the list, so the servers refuse both until they adopt that
+        // level.
         var lists = claim.ListsHandled || effects.Exists(effect => effect is SendMessages);
         return new(plan.Key, worker, claim.Token, offset, effects) { Handled = lists ? list : null };
     }

@@ -28,7 +28,9 @@ internal sealed class OwnInterests : IExtension
 
     public void Add(ProjectionPlan projection) => _started[projection.Name] = projection;
 
-    /// <returns>One of two words, or lines: a <see cref="TypeInterest"/>, and the listed types.</returns>
+    /// <returns>
+    /// "Starting", "NotRunning", or several lines: a <see cref="TypeInterest"/>, and then the listed types.
+    /// </returns>
     public string Answer(string projection, StoredType stored)
     {
         if (_started.TryGetValue(projection, out var plan))

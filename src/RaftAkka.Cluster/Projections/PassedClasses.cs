@@ -5,8 +5,8 @@ using RaftAkka.Persistence.Catalog;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
-/// Finds the classes that a projection has passed before, such as another program's. Below feature level 7, a
-/// worker waits only at the others. Thread-safe.
+/// Finds the classes whose events a projection has already moved past, such as another program's. Below
+/// feature level 7, a worker only waits at other classes. Thread-safe.
 /// </summary>
 internal sealed class PassedClasses(ProjectionPlan plan)
 {

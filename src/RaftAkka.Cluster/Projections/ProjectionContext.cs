@@ -12,7 +12,8 @@ public interface IProjectionHandler
     /// <summary>
     /// Handles one event. A worker waits for each call, so the events come in the journal's order. Several
     /// workers call at the same time, and keep only the order of each id. After a crash or a failure, events
-    /// come again. The offset may be stored as soon as the task ends, so keep no work back for a later call.
+    /// are redelivered. The offset may be stored as soon as the task ends, so do not buffer work for a later
+    /// call.
     /// </summary>
     /// <param name="envelope">The event, as a query has it.</param>
     /// <param name="context">Takes what is to be stored with the event's offset.</param>

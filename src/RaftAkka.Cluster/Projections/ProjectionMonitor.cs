@@ -10,7 +10,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
-/// Looks after a projection on one node: registers it, keeps its workers alive, and measures its lag.
+/// Manages a projection on one node: registers it, keeps its workers alive, and measures its lag.
 /// </summary>
 internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 {

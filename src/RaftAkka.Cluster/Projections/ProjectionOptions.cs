@@ -27,8 +27,8 @@ public sealed record ProjectionOptions
     private IReadOnlyList<Type> _aggregates = [];
 
     /// <summary>
-    /// The beginnings of the persistence ids that the projection reads; by default none, for all ids. For
-    /// the ids of an aggregate, call <see cref="From"/> instead.
+    /// The prefixes of the persistence ids that the projection reads; by default none, for all ids. For the
+    /// ids of an aggregate, call <see cref="From"/> instead.
     /// </summary>
     public IReadOnlyList<string> IdPrefixes { get; set; } = [];
 
@@ -39,14 +39,14 @@ public sealed record ProjectionOptions
     public string? Tag { get; set; }
 
     /// <summary>
-    /// Whether it may start with a <see cref="Tag"/> that no event has yet, although the journal has no event
-    /// adapter. Set it if your code stores <c>Tagged</c> events itself. Default false.
+    /// Whether the projection may start with a <see cref="Tag"/> that no event has yet, although the journal
+    /// has no event adapter. Set it if your code stores <c>Tagged</c> events itself. Default false.
     /// </summary>
     public bool AllowsUnusedTag { get; set; }
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
-    /// Other events are passed over. Unless there is an event mender, they are not deserialized if their
+    /// Other events are filtered out. Unless there is an event mender, they are not deserialized if their
     /// bytes name their type.
     /// </summary>
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
@@ -101,7 +101,9 @@ public sealed record ProjectionOptions
 
     internal IdChoice Ids => new(IdPrefixes, _aggregates);
 
-    /// <summary>How long a node runs no workers after one has waited for a class. Tests lower it.</summary>
+    /// <summary>
+    /// How long a node runs no workers after one of them has had to wait for an event class. Tests lower it.
+    /// </summary>
     internal TimeSpan Absence { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Adds the ids of an aggregate to those that the projection reads.</summary>

@@ -44,10 +44,13 @@ internal sealed record ProjectionPlan(
     /// </summary>
     public string? WorkerError { get; set; }
 
-    /// <summary>Whether a journal below level 7 has told a worker of a loss, and forgotten it.</summary>
+    /// <summary>
+    /// Whether a journal below level 7 has reported a data loss to a worker. Such a journal reports it only
+    /// once.
+    /// </summary>
     public bool HasTakenLoss { get; set; }
 
-    /// <summary>Whether the catalog lets it run; null in the simulator.</summary>
+    /// <summary>Whether the catalog lets this release run the projection; null in the simulator.</summary>
     public ReleaseGate? Release { get; set; }
 
     public ClassWaits Waits => LazyInitializer.EnsureInitialized(ref field, () => new ClassWaits(this));

@@ -15,15 +15,17 @@ internal sealed class ProjectionHaltedException(string message) : InvalidOperati
 }
 
 /// <summary>
-/// Gives the journal a projection with this node's tag and workers. Only a start sets the workers, so an old
-/// and a new number never compete for slices.
+/// Registers a projection in the journal with this node's tag and worker count. The count is only set at
+/// startup, so an old and a new count never compete for slices.
 /// </summary>
 internal sealed class ProjectionRegistration(ProjectionPlan plan)
 {
     private bool _hasWorkers;
     private bool _hasExisted;
 
-    /// <exception cref="ProjectionHaltedException">It was removed, or must keep another tag.</exception>
+    /// <exception cref="ProjectionHaltedException">
+    /// The projection was removed, or must keep a different tag.
+    /// </exception>
     public async Task<ProjectionStatus> KeepAsync(CancellationToken stop)
     {
         while (true)
@@ -54,7 +56,8 @@ internal sealed class ProjectionRegistration(ProjectionPlan plan)
     private static string Describe(string? tag) =>
         tag is null ? "all events" : $"the tag '{MessageText.Line(tag)}'";
 
-    // An earlier release would pass over the events of the later tag, so only an operator lets it return.
+    // An earlier release would skip the events with the newer tag, so only an operator may switch back to an
+    // old tag.
     private async Task RetireAsync(string? stored, CancellationToken stop)
     {
         var journal = plan.Client.Journal;

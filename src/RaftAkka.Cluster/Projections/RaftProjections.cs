@@ -230,7 +230,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 ? $" The last error on this node: {MessageText.Line(error)}"
                 : "");
 
-    // A paused projection gets no advice to resume it, because it may be that of a copy.
+    // Do not advise resuming a paused projection, because this cluster may be a copy of production.
     private async Task<string?> FindRestoreAsync(
         ProjectionStatus status, ProjectionPlan? plan, CancellationToken token)
     {

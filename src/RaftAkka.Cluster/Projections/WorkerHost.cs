@@ -4,13 +4,14 @@ using Akka.Cluster.Sharding;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
-/// Keeps a projection's workers running on this node, or leaves them to other nodes. Sharding knows no
+/// Keeps a projection's workers running on this node, or leaves them to other nodes. Sharding is unaware of
 /// releases, so it would keep a worker that waits for a class on its node until that node stops. Only the
 /// <see cref="ProjectionMonitor"/> calls it.
 /// </summary>
 internal sealed class WorkerHost(ActorSystem system, ProjectionPlan plan)
 {
-    // After a rollback, no node has the class, and each absence also stops the workers that do not wait.
+    // Limits how often a node leaves: after a rollback no node has the class, and leaving also stops the
+    // workers that are not waiting.
     private static readonly TimeSpan LeaveInterval = TimeSpan.FromMinutes(1);
 
     private Placement? _placement;

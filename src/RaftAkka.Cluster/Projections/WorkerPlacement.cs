@@ -8,7 +8,7 @@ using RaftAkka.Persistence.Projections;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>How this node runs the workers of a projection.</summary>
-/// <param name="Start">Starts the worker with a number, unless it runs.</param>
+/// <param name="Start">Starts the worker with the given number, unless it is running.</param>
 /// <param name="Region">This node's region of workers; null if it has none.</param>
 internal sealed record Placement(Action<int> Start, IActorRef? Region = null);
 
@@ -50,8 +50,9 @@ internal static class WorkerPlacement
     }
 
     /// <summary>
-    /// For a refused projection. Its node may be a member, whose singleton and replicator the workers of the
-    /// others need. Only a region starts those, so this starts one, and ends it.
+    /// Starts the coordinator of a projection that this node refuses to run. Workers on other nodes may need
+    /// this member's singleton and replicator. Only a region starts those, so this method starts a region and
+    /// stops it.
     /// </summary>
     /// <returns>False if it is too early.</returns>
     public static async Task<bool> TryStartCoordinatorAsync(ActorSystem system, ProjectionPlan plan)
@@ -79,7 +80,7 @@ internal static class WorkerPlacement
 
     // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal knows
     // that number, so shards remember nothing. It also fences workers, but not a handler's other effects, so
-    // they get the application's lease.
+    // the workers get the application's lease.
     private static Task<IActorRef> StartRegionAsync(
         ActorSystem system, ProjectionPlan plan, Func<string, Props> worker)
     {

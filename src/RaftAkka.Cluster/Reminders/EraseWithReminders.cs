@@ -19,7 +19,9 @@ public static class EraseWithReminders
     /// <param name="cancellationToken">Ends the wait. The erase may then be unfinished.</param>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="OutcomeUnknownException">The erase may be unfinished. Call again.</exception>
-    /// <exception cref="RaftClientException">Any other one: the erase has removed nothing.</exception>
+    /// <exception cref="RaftClientException">
+    /// For any other client error: the erase has removed nothing.
+    /// </exception>
     public static Task<bool> EraseAsync(
         this RaftPersistence persistence, string persistenceId, Recipient recipient,
         string journalPluginId = RaftPersistence.JournalPluginId,

@@ -6,7 +6,9 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Reminders;
 
-/// <summary>Shows each class's failing, parked and paced messages, and its pause, in gauges.</summary>
+/// <summary>
+/// Publishes gauges for each class: its failing, parked and throttled messages, and whether it is paused.
+/// </summary>
 /// <param name="system">The name of the actor system.</param>
 internal sealed class MessageGauges(string system)
 {

@@ -69,7 +69,7 @@ internal sealed class OverdueReminders(
         return null;
     }
 
-    // The sender's oldest message decides for its later ones. The answer also tells of a pause.
+    // A sender's later messages wait whenever its oldest one does. The answer also covers a paused delivery.
     private async Task<bool> IsKeptWaitingAsync(StoredReminder reminder, CancellationToken token) =>
         await journal.QueryAsync(new ReadMessages(reminder.SenderPrefix(), 1), token).ConfigureAwait(false)
             is [{ Status.IsKeptWaiting: true }];

@@ -39,8 +39,8 @@ internal sealed class PreparedWrite
         while (changes.MoveNext()) yield return changes.Current;
     }
 
-    // A mistake must reject the write, and not restart the actor. So it is thrown where the journal takes
-    // the edits.
+    // A mistake must reject the write, and not restart the actor. So the exception is deferred until the
+    // journal reads the edits.
     private static Func<byte[]> Encode(RaftReminders reminders, IEnumerable<ReminderChange> changes)
     {
         try

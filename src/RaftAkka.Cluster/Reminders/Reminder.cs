@@ -15,8 +15,8 @@ public sealed class Reminder
         (Stored, _store, _message) = (stored, store, new(() => store.ReadMessage(stored)));
 
     /// <summary>
-    /// For deduplication: the same in each attempt, but new for each repetition and each replacement. That
-    /// of an aggregate's message follows from its cause, as <c>HandlerContext.IdempotencyKey</c> does.
+    /// For deduplication: the same in each attempt, but new for each repetition and each replacement. The id
+    /// of an aggregate's message is derived from its cause, as <c>HandlerContext.IdempotencyKey</c> is.
     /// </summary>
     public Guid Id
     {

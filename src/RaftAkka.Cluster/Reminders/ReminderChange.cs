@@ -65,7 +65,8 @@ public sealed class ReminderChange
         new(recipient, key, message) { Due = due, Interval = interval };
 
     /// <summary>
-    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is.
+    /// Schedules a reminder, unless the recipient has one with that key. An existing reminder is left
+    /// unchanged.
     /// </summary>
     /// <inheritdoc cref="Schedule(Recipient, string, object, TimeSpan, TimeSpan?)" path="/param"/>
     public static ReminderChange ScheduleUnlessExists(
@@ -78,7 +79,8 @@ public sealed class ReminderChange
         };
 
     /// <summary>
-    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is.
+    /// Schedules a reminder, unless the recipient has one with that key. An existing reminder is left
+    /// unchanged.
     /// </summary>
     /// <inheritdoc cref="Schedule(Recipient, string, object, DateTimeOffset, TimeSpan?)" path="/param"/>
     public static ReminderChange ScheduleUnlessExists(

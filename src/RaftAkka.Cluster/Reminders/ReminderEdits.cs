@@ -21,7 +21,7 @@ internal sealed class ReminderEdits(
         return change.Target;
     }
 
-    /// <summary>Checks all of a change but its message.</summary>
+    /// <summary>Validates everything in a change except its message.</summary>
     /// <exception cref="ArgumentException">A name or a time is invalid.</exception>
     public static void RequireValid(ReminderChange change, DateTimeOffset now)
     {

@@ -9,12 +9,12 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Reminders;
 
-/// <summary>Shows what is overdue, parked or paused, in gauges and in a health check.</summary>
+/// <summary>Reports overdue, parked and paused reminders through gauges and a health check.</summary>
 /// <param name="system">The name of the actor system.</param>
 /// <param name="overdue">Finds the oldest overdue reminder.</param>
 /// <param name="deliveries">Reads what is parked or paused.</param>
-/// <param name="store">Has the time of reminders.</param>
-/// <param name="settings">Has their back-off.</param>
+/// <param name="store">Provides the reminders' clock.</param>
+/// <param name="settings">Provides the reminders' back-off.</param>
 internal sealed class ReminderMonitor(
     string system, OverdueReminders overdue, DeliveryReader deliveries, ReminderStore store,
     ReminderSettings settings)

@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace RaftAkka.Cluster.Reporting;
 
 /// <summary>
-/// Answers a string with this instance's <see cref="InstanceReport"/>, and does nothing until then.
+/// Replies to a question with this instance's <see cref="InstanceReport"/>, and is idle otherwise.
 /// </summary>
 internal sealed class ReportActor(Func<Task<InstanceReport>> report) : UntypedActor
 {

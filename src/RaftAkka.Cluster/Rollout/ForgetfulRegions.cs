@@ -11,15 +11,15 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Rollout;
 
 /// <summary>
-/// Stops a region that should remember its entities on disk, but has them only in memory. All regions of a
-/// role share one replicator, which is durable only if the first of them remembers its entities there. That
-/// first one may be the region of a projection or an aggregate.
+/// Stops a region that should remember its entities on disk, but keeps them only in memory. All regions of a
+/// role share one replicator, which is durable only if the first region to start stores its entities in it.
+/// That first region may belong to a projection or an aggregate.
 /// </summary>
 internal sealed class ForgetfulRegions : IExtension
 {
     private const string DurableKeys = "akka.cluster.sharding.distributed-data.durable.keys";
 
-    // Akka tells nobody that a region has started.
+    // Akka publishes no event when a region starts, so this class polls.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly ProblemCode Code = new("remembered-entities");
 
@@ -46,7 +46,8 @@ internal sealed class ForgetfulRegions : IExtension
     {
         foreach (var part in ClusterPart.FindAll(_system).Where(Forgets))
         {
-            // Once this instance is ready, the rollout continues, so no instance would have the region.
+            // Only stop the region before this instance is ready. After that the rollout continues, and would
+            // leave no instance with the region.
             var stops = !NodeRuntime.Of(_system).Health.WasReady;
             var text = $"The shard region '{MessageText.Line(part.Type!)}' "
                 + (stops ? "was stopped" : "is unsafe")

@@ -17,7 +17,7 @@ internal static class IgnoredMembers
     public static bool HasIgnoredParts(Type command) => MembersOf(command) is not []
         || ShapeCatalog.Foreign.Of(command).Parts.Any(part => MembersOf(part.Type) is not []);
 
-    // Whether an attribute tells Json.NET to ignore it.
+    // Whether an attribute tells Json.NET to ignore the member.
     private static bool IsMarked(MemberInfo member) =>
         member.GetCustomAttributes(inherit: true).Any(mark => mark
             is Newtonsoft.Json.JsonIgnoreAttribute or NonSerializedAttribute or IgnoreDataMemberAttribute);

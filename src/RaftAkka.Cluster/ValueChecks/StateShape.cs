@@ -13,7 +13,7 @@ namespace RaftAkka.Cluster.ValueChecks;
 /// </summary>
 /// <remarks>
 /// A needless difference costs each id one replay, and a missed one gives a wrong state. So this leaves out
-/// only what cannot matter, and the insides of .NET and Akka, which change with their versions.
+/// only what cannot matter, and the internals of .NET and Akka, which change with their versions.
 /// </remarks>
 internal static class StateShape
 {

@@ -33,7 +33,9 @@ internal sealed class CallTable(WorkScheduler scheduler)
         return new CommandKey($"{callId:x}", now + (timeout + KeyMargin).Ticks);
     }
 
-    /// <summary>This instance's clock is behind, so later keys follow the journal's time.</summary>
+    /// <summary>
+    /// This instance's clock is behind, so later keys take their expiry from the journal's clock.
+    /// </summary>
     public void OnKeyExpired(KeyExpired expired) =>
         Volatile.Write(ref _journalTimeAtZero, expired.Through - scheduler.Now.Ticks);
 

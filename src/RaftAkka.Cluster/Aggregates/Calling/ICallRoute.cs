@@ -1,6 +1,6 @@
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
-/// <summary>Where an attempt of a call has gone. Two routes are equal if they lead to one place.</summary>
+/// <summary>The destination of one attempt of a call. Routes with the same destination are equal.</summary>
 internal interface ICallRoute
 {
     /// <summary>Why calls get no answer there; null if that is unknown.</summary>

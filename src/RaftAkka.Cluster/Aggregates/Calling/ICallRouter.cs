@@ -1,6 +1,6 @@
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
-/// <summary>Decides where an attempt goes. <see cref="OpenCall"/> decides when there is one.</summary>
+/// <summary>Decides where to send an attempt. <see cref="OpenCall"/> decides when to send it.</summary>
 internal interface ICallRouter
 {
     /// <summary>Sends the attempt that the call has just begun, at most once. It never throws.</summary>

@@ -28,7 +28,8 @@ internal sealed class IdReader(EngineServices services)
                 foreach (var id in ids) yield return id;
     }
 
-    // The journal also knows an id whose commands were all refused. A fix must not bring that one to life.
+    // The journal also lists ids whose commands were all refused. Skip them, so that a script that sends a
+    // command to every id does not create them.
     private async Task<IEnumerable<string>?> ReadNextAsync(
         IAsyncEnumerator<string[]> batches, CancellationToken token)
     {

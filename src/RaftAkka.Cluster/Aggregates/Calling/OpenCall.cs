@@ -4,10 +4,13 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 
 /// <summary>
 /// One request, from its first attempt to its final outcome or its deadline. This class alone decides when
-/// the request is sent again: after a silence, because sharding drops messages without notice; soon after a
+/// the request is sent again: after a timeout, because sharding drops messages without notice; soon after a
 /// reply that asks for a retry; and at once when its route has changed. Thread-safe.
 /// </summary>
-/// <remarks>The router calls it under a shard's lock, so it never calls the router under its own.</remarks>
+/// <remarks>
+/// The router calls this class under a shard's lock. To avoid a deadlock, this class never calls the router
+/// under its own lock.
+/// </remarks>
 internal sealed class OpenCall(AggregateRequest request, ICallRouter router, WorkScheduler scheduler)
     : IDisposable
 {
@@ -23,7 +26,7 @@ internal sealed class OpenCall(AggregateRequest request, ICallRouter router, Wor
     private bool _hasDoubtfulWrite;
     private bool _isOver;
 
-    // Once it is set, no attempt begins. The call only waits for the replies to earlier ones.
+    // Once this is set, no new attempt starts. The call only waits for the replies to earlier attempts.
     private Outcome? _failure;
 
     public AggregateRequest Request => request;
@@ -33,7 +36,9 @@ internal sealed class OpenCall(AggregateRequest request, ICallRouter router, Wor
     /// <summary>The route of the last attempt; null before the router has chosen one.</summary>
     public ICallRoute? Route { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether an attempt may be stored, now or later. It is final once the call ends.</summary>
+    /// <summary>
+    /// Whether an attempt may have been stored, or may still be. The value is final once the call ends.
+    /// </summary>
     public bool MayCount => request.Kind == InputKind.Command && (_unanswered > 0 || _hasDoubtfulWrite);
 
     /// <summary>Extends each wait for a reply, because replies take longer while many calls wait.</summary>
@@ -75,7 +80,9 @@ internal sealed class OpenCall(AggregateRequest request, ICallRouter router, Wor
     /// <summary>Call it if the last attempt may be lost, although the route is the same.</summary>
     public void OnAttemptLost() => Attempt();
 
-    /// <summary>Begins an attempt if the route differs from the last one. The caller must send it.</summary>
+    /// <summary>
+    /// Starts a new attempt if the route has changed. The caller must then send the request.
+    /// </summary>
     public bool TryReroute(ICallRoute route) => !route.Equals(Route) && TryBeginAttempt();
 
     /// <summary>Cancels the call, unless it has ended.</summary>

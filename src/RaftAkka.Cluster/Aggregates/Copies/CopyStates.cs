@@ -14,7 +14,9 @@ internal static class CopyStates
     // A state is measured again when its new events exceed its last size by so much.
     private const int UnmeasuredBytesMax = 512;
 
-    /// <returns>The state, and whether it is the replica's after a round of this call.</returns>
+    /// <returns>
+    /// The state, and whether it was read from the local replica after a read round that this call started.
+    /// </returns>
     public static async Task<(SizedState? Sized, bool IsAfterRound)> LoadAsync(
         EngineServices services, string id, long bytesMax)
     {

@@ -29,10 +29,13 @@ internal sealed class LocalQuery(TypedBytes body, ActivityContext trace, EngineS
     /// <summary>The round that confirms its read; null while the copy loads.</summary>
     public ReadRounds.Round? Round { get; set; }
 
-    /// <summary>Whether the copy's load has confirmed it, so that it needs no round of its own.</summary>
+    /// <summary>
+    /// Whether the copy's load has confirmed this query's read, so that the query needs no read round of its
+    /// own.
+    /// </summary>
     public bool IsConfirmedByLoad { get; set; }
 
-    /// <summary>Null while it waits for its round.</summary>
+    /// <summary>Null while the query waits for its read round.</summary>
     public bool? IsConfirmed => IsConfirmedByLoad ? true : Round!.HasPassed;
 
     /// <summary>Call it when the caller no longer waits.</summary>

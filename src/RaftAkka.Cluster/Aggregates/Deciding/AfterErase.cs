@@ -13,8 +13,8 @@ internal abstract record AfterErase : Outcome
     /// <returns>Null if the handler must run.</returns>
     public static AfterErase? InPlaceOfRun(Work work, CommittedState state, AggregateType type, string id)
     {
-        // The erase has removed the id's reminders, and cleared the writer of its sent messages. So if the
-        // id is this message's writer, it has sent the message after the erase.
+        // The erase removed the id's reminders, and cleared the writer field of the messages that it had
+        // sent. So if the id is this message's writer, it sent the message after the erase.
         if (!state.IsErased || work is not PendingMessage { Stored: var message }
             || message.Writer == type.PersistenceIdOf(id))
             return null;
@@ -30,7 +30,9 @@ internal abstract record AfterErase : Outcome
         };
     }
 
-    /// <returns>Null if the steps need a decision. Only a decision lets a reminder repeat.</returns>
+    /// <returns>
+    /// Null if the steps must be stored as a decision. A recurring reminder needs a decision to repeat.
+    /// </returns>
     public static AfterErase? InPlaceOf(List<Step> steps, Work work, CommittedState state) =>
         state.IsErased && steps is [] && work is PendingMessage { Stored.Interval: 0 } ? new Dropped() : null;
 

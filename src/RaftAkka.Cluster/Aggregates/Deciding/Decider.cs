@@ -23,7 +23,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
 
     private bool _hasMetUsedKey;
 
-    /// <summary>How many further rounds get only one command or message each.</summary>
+    /// <summary>The number of upcoming rounds that are limited to one command or message.</summary>
     public int SingleRounds { get; set; }
 
     /// <summary>The most commands or messages that the next round may have.</summary>
@@ -154,7 +154,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         {
             spans?.Fail(e);
 
-            // Such a refusal has not confirmed the state, and the current one may decide otherwise.
+            // This rejection has not checked that the state is current, and a newer state may lead to another
+            // decision.
             if (e is NotPermittedException or CommandNotAppliedException { Kind: FailureKind.Permanent }
                 && !await LookUpAsync([.. batch.Works], batch.Before, outcomes).ConfigureAwait(false))
                 return new Conflict();
@@ -180,7 +181,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         return new Rejected(new Failed(AggregateFailure.Faulted, Outcome.ReasonOf(cause)) { Cause = cause });
     }
 
-    // The journal rejects a whole write for one decision's recipient. The others must not fail with it.
+    // The journal rejects the whole write if one decision has a bad recipient. Retry them singly, so that the
+    // other decisions succeed.
     private RoundOutcomes DecideOneByOne(DecisionBatch batch, RoundOutcomes outcomes)
     {
         SingleRounds = batch.Count;

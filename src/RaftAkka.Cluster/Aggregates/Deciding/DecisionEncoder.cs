@@ -28,10 +28,13 @@ internal record Proposal(Outcome Outcome, CommittedState After)
     public string? Erases { get; init; }
 }
 
-/// <summary>One whose events or messages have headers, so that it prevents a downgrade.</summary>
+/// <summary>A proposal whose events or messages have headers. Storing it prevents a downgrade.</summary>
 internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After) : Proposal(Outcome, After)
 {
-    /// <summary>Its headers, if it only fits a write that has them once; otherwise null.</summary>
+    /// <summary>
+    /// The headers, if the proposal only fits into a write that stores them once instead of in each event;
+    /// otherwise null.
+    /// </summary>
     public byte[]? Repeated { get; init; }
 }
 
@@ -42,7 +45,8 @@ internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After
 internal readonly struct DecisionEncoder(
     string id, Aggregate aggregate, DateTimeOffset handlerTime, EngineServices services)
 {
-    // Each message then names its lane, which must not make a decision too large.
+    // Lanes are left out above this size: each message names its lane, which must not make a decision too
+    // large.
     private const int LanesBytesMax = JournalLimits.WriteBytesMax / 2;
 
     private readonly string _persistenceId = services.Type.PersistenceIdOf(id);
@@ -138,7 +142,8 @@ internal readonly struct DecisionEncoder(
         return edits;
     }
 
-    // Claims would otherwise move each paced message into its lane, and hold up other messages and writes.
+    // Puts throttled messages into their lanes now. Otherwise claims would have to move each of them, and
+    // would delay other messages and writes.
     private byte[]? WithLanes(byte[] encoded, List<ReminderChange> changes)
     {
         if (changes is [] || services.Instance.HasLanes.IsEmpty) return null;

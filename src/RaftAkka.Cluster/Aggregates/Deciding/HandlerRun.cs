@@ -21,7 +21,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
     private long _erasesOfId;
     private volatile Spans? _span;
 
-    // A handler need not await its erase, so a lock guards these.
+    // A handler need not await its erase, so a lock guards these fields.
     private readonly Lock _ending = new();
     private bool _hasEnded;
     private bool _erases;
@@ -42,7 +42,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     private InstanceServices Instance => services.Instance;
 
-    /// <summary>The run in whose async flow the caller is; null unless it is a run of that id.</summary>
+    /// <summary>
+    /// The handler run of the caller's async context; null unless that run belongs to the given id.
+    /// </summary>
     public static HandlerRun? FindCurrent(EngineServices ofClass, string ofId) =>
         Current.Value is { } run && run.IsOf(ofClass, ofId) ? run : null;
 

@@ -13,8 +13,8 @@ internal static class KeyLookup
         AggregateFailure.DoneWithoutAnswer,
         "A command with this key was stored before the aggregate took this id over, and has left no answer.");
 
-    // The erase has removed the fingerprint, so a retry looks like any other command with that key. Such a
-    // command has not run, so the call fails even if the command has no answer to return.
+    // The erase has removed the fingerprint, so a retry cannot be told from a different command with that
+    // key. A different command has not run, so the call fails even if the command has no answer to return.
     private static readonly Failed DoneBeforeErase = new(
         AggregateFailure.DoneWithoutAnswer,
         "A command with this key was stored before the aggregate was erased, and this call has not run. If "

@@ -4,13 +4,13 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
 /// Remembers the pending messages that wait for a retry after a run at this instance. It also counts their
-/// failures until the journal has them, which takes long only before feature level 7. Thread-safe.
+/// failures until the journal has recorded them, which takes long only before feature level 7. Thread-safe.
 /// </summary>
 internal sealed class MessageAttempts
 {
     /// <summary>
-    /// A message that is canceled, or handled elsewhere, is never removed here. So the entries that are not
-    /// among the last so many may be forgotten.
+    /// A message that is canceled, or handled elsewhere, is never removed here. So only this many recent
+    /// entries are sure to be kept, and older ones may be evicted.
     /// </summary>
     public const int RememberedMin = 250_000;
 
@@ -20,7 +20,7 @@ internal sealed class MessageAttempts
 
     /// <param name="message">The message that waits.</param>
     /// <param name="failures">Is added to its unrecorded failures; negative once they are recorded.</param>
-    /// <returns>The new number of those.</returns>
+    /// <returns>The new number of unrecorded failures.</returns>
     public int Add(MessageId message, int failures)
     {
         lock (_gate)
@@ -39,7 +39,7 @@ internal sealed class MessageAttempts
 
     public bool AwaitsRetry(MessageId message) => FindUnrecorded(message) is not null;
 
-    /// <returns>The failures that the journal lacks; null if the message does not wait for a retry.</returns>
+    /// <returns>The number of unrecorded failures; null if the message does not wait for a retry.</returns>
     public int? FindUnrecorded(MessageId message)
     {
         lock (_gate)

@@ -6,7 +6,7 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>What the journal has made of some reports.</summary>
+/// <summary>The journal's response to a batch of reports.</summary>
 internal enum ReportResult
 {
     Applied,
@@ -21,27 +21,32 @@ internal enum ReportResult
     Unknown,
 }
 
-/// <summary>Tells the journal how the runs of one class's messages begin and end. Thread-safe.</summary>
+/// <summary>
+/// Reports to the journal when the handler runs of one class's messages start and end. Thread-safe.
+/// </summary>
 internal sealed class MessageReports(AggregateType type, InstanceServices instance, MessageAttempts attempts)
 {
-    // The journal takes a run without an end for a crash, so the end outlasts an outage of some minutes.
+    // The journal treats a run without a reported end as a crash, so the report is retried through an outage
+    // of several minutes.
     private const int RepeatsMax = 600;
 
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
-    // Servers log what they refuse.
+    // How long to cache the result Unsupported, because the servers log each command that they refuse.
     private static readonly TimeSpan RefusalMemory = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, Task> _openById = new(StringComparer.Ordinal);
     private long _unsupportedUntil = long.MinValue;
 
-    /// <summary>Ends when the last report about an aggregate is answered, or has failed.</summary>
+    /// <summary>Completes when the last report about an aggregate has been answered or has failed.</summary>
     public Task Of(string id) => _openById.GetValueOrDefault(id, Task.CompletedTask);
 
     /// <summary>Never throws.</summary>
     public Task<ReportResult> SendAsync(List<MessageEdit> edits) => SendAsync(edits, instance.Now());
 
-    /// <summary>Reports how some runs have ended. It returns at once, so call it under any lock.</summary>
+    /// <summary>
+    /// Reports how some runs have ended. It returns at once, so it is safe to call under a lock.
+    /// </summary>
     public void Post(string id, List<MessageEdit> ends)
     {
         var (answered, time) = (new TaskCompletionSource(), instance.Now());
@@ -87,14 +92,15 @@ internal sealed class MessageReports(AggregateType type, InstanceServices instan
     {
         var result = await SendAsync(ends, time).ConfigureAwait(false);
 
-        // Failures in doubt count as recorded, so that Attempt is never too high.
+        // If the report's outcome is unknown, treat its failures as recorded, so that Attempt is never too
+        // high.
         if (result is not (ReportResult.Unsupported or ReportResult.NotApplied))
             foreach (var failed in ends.Where(end => end.Action == MessageAction.Fail))
                 attempts.Add(MessageId.Of(failed.Message), -failed.Count);
         _openById.TryRemove(new(id, answered.Task));
         answered.SetResult();
 
-        // Only an end without its failure is safe to repeat, and it also passes on a full disk.
+        // Retry each end without its failure: only that is idempotent, and a full disk still accepts it.
         var open = ends.FindAll(end => end.Run != 0)
             .ConvertAll(end => end with { Action = MessageAction.End, Count = 0, Error = "" });
         for (var repeats = 0; open is not [] && result >= ReportResult.NotApplied; repeats++)
@@ -106,7 +112,7 @@ internal sealed class MessageReports(AggregateType type, InstanceServices instan
         }
     }
 
-    // The framework's delay may continue on the thread pool, which the simulator does not control.
+    // Task.Delay may continue on the thread pool, which the simulator does not control.
     private async Task PauseAsync()
     {
         var elapsed = new TaskCompletionSource();

@@ -11,8 +11,8 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// stay the oldest for as long as they are pending, and the write checks that.
 /// </summary>
 /// <param name="cache">The aggregate's state.</param>
-/// <param name="senders">Those whose messages may run.</param>
-/// <param name="services">Those of its class.</param>
+/// <param name="senders">The senders whose messages may run.</param>
+/// <param name="services">The services of the aggregate's class.</param>
 /// <param name="notify">Gives a sender back to the shard, after the round has ended.</param>
 internal sealed class MessageRound(
     StateCache cache, List<DueSender> senders, EngineServices services, Action<string, DueSender> notify)
@@ -20,7 +20,9 @@ internal sealed class MessageRound(
     /// <summary>Each sender takes a query, whose answer may have 128 KiB.</summary>
     public const int SendersMax = 32;
 
-    /// <summary>Messages behind a failing or asynchronous one are read in vain, so this is low.</summary>
+    /// <summary>
+    /// This limit is low, because messages behind a failing or asynchronous one are read but not run.
+    /// </summary>
     public const int MessagesMax = 128;
 
     private readonly List<(DueSender Sender, List<PendingMessage> Messages)> _pending = [];
@@ -63,7 +65,7 @@ internal sealed class MessageRound(
 
         var refusal = await _runs.BeginAsync(messages).ConfigureAwait(false);
 
-        // The end that a stop has reported may have overtaken the beginning.
+        // Stop may have reported the end before the journal recorded the start, so report the end again.
         if (_isStopped) _runs.Report();
         return refusal is { } verdict
             ? new RoundOutcomes().Add(messages, verdict)
@@ -84,7 +86,7 @@ internal sealed class MessageRound(
             var next = messages.ElementAtOrDefault(handled.Count);
             if (next is not null && outcomes.Of(next) is Failed failed)
             {
-                // A notice that came during the failed run would repeat it without a pause.
+                // A notice that came during the failed run would retry the message without a back-off.
                 queue.Remove(next.Sender);
                 _runs.OnFailed(next, failed);
             }
@@ -115,13 +117,14 @@ internal sealed class MessageRound(
     private static bool HasLater(DueSender sender, PendingMessage last) =>
         string.CompareOrdinal(sender.LastKey, last.Stored.Key) > 0;
 
-    // Only the oldest message of a sender has passed the checks of its read.
+    // The messages that can share a round. The read has only checked a sender's oldest message, so later ones
+    // are checked here.
     private static IEnumerable<PendingMessage> Sharing((DueSender, List<PendingMessage> Messages) pending) =>
         pending.Messages.TakeWhile((message, at) => message.SharesRound
             && (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false }));
 
-    // One small message is below both limits of a read, so the sender had no other. A message that is stored
-    // after the read gets a notice of its own.
+    // If the read returned one small message, it hit neither of its limits, so the sender has no other
+    // message. A message that is stored after the read gets a notice of its own.
     private bool IsWhole(List<PendingMessage> list) =>
         list is [{ Stored.Message.Length: < Page.BytesMax / 2 }] && _countMaxOfEach > 1;
 
@@ -129,7 +132,7 @@ internal sealed class MessageRound(
         message.Stored is { Attempts: > 1 } or { Status: not null }
         || services.Attempts.AwaitsRetry(message.Id);
 
-    // The senders that may not enter leave this round, and come back when the gate calls them.
+    // Senders that the gate does not admit leave this round, and are queued again when the gate calls back.
     private IDisposable? TryEnter(PendingMessage first)
     {
         var (id, gate, wake) = (cache.Id, services.Instance.Solos, notify);
@@ -144,7 +147,8 @@ internal sealed class MessageRound(
         }
     }
 
-    // After a failure, the decider loads again, and logs the message that a lasting failure blocks.
+    // A failed load only needs a warning: the decider loads again, and logs the blocked message if that fails
+    // too.
     private async Task LoadAsync()
     {
         try

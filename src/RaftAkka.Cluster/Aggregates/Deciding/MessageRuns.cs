@@ -8,15 +8,15 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// What the journal hears of the runs of one round. An unpaced message that succeeds at its first claim
-/// needs nothing but its decision.
+/// Reports the handler runs of one round to the journal. An unthrottled message that succeeds at its first
+/// claim needs no report: its decision is enough.
 /// </summary>
 internal sealed class MessageRuns(string id, EngineServices services)
 {
-    // Three bytes for each fit the journal's limit.
+    // Even at three UTF-8 bytes per character, this fits the journal's limit.
     private const int ErrorLengthMax = 500;
 
-    // A run also reads its keys and writes its decision.
+    // Is added to the handler's timeout, because a run also reads its keys and writes its decision.
     private static readonly TimeSpan HoldMargin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan DeferralMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan DelayMax = TimeSpan.FromDays(365);
@@ -26,8 +26,12 @@ internal sealed class MessageRuns(string id, EngineServices services)
 
     private InstanceServices Instance => services.Instance;
 
-    /// <summary>Records the runs that are paced, or that follow a claim without an outcome.</summary>
-    /// <returns>Null if they may begin. Otherwise none may, and this is their verdict.</returns>
+    /// <summary>
+    /// Records the start of each run that is throttled, or whose previous claim had no outcome.
+    /// </summary>
+    /// <returns>
+    /// Null if the runs may start. Otherwise none may start, and the result is their verdict.
+    /// </returns>
     public async ValueTask<Verdict?> BeginAsync(List<PendingMessage> messages)
     {
         if (!messages.Exists(message => message.OpenRuns > 0)) return null;
@@ -68,7 +72,8 @@ internal sealed class MessageRuns(string id, EngineServices services)
             return;
         }
 
-        // A saga must not give up because a load, the reading of its message or a write has failed.
+        // Only the handler's own failures count as attempts. A saga must not give up because a load, a
+        // deserialization or a write has failed.
         var counts = message.IsUndecided && !failed.IsOfOtherRelease;
         var reason = failed.Failure == AggregateFailure.Invalid
             ? $"{failed.Reason} An upcaster can convert it: see WithEventMender."
@@ -102,11 +107,13 @@ internal sealed class MessageRuns(string id, EngineServices services)
             + $"`{MessageAdvice.Command("messages retry", message.Stored)}`.");
     }
 
-    /// <summary>Its notice has come in vain, so it must be due again when the pause ends.</summary>
+    /// <summary>The claimed message did not run, so make it due again for when the pause ends.</summary>
     public void OnPaused(StoredReminder message) =>
         services.Reports.Post(id, [new MessageEdit(MessageAction.End, message)]);
 
-    /// <summary>Reports all ends. The other recorded runs have stored nothing. It returns at once.</summary>
+    /// <summary>
+    /// Reports the end of every run. Recorded runs without an outcome have stored nothing. Returns at once.
+    /// </summary>
     public void Report()
     {
         if (_begun is not [] || _ends is not [])
@@ -117,7 +124,8 @@ internal sealed class MessageRuns(string id, EngineServices services)
         ? text
         : $"{text[..(ErrorLengthMax - (char.IsLowSurrogate(text[ErrorLengthMax]) ? 1 : 0))]}…";
 
-    // A rival must neither exceed a limit, nor take a run that is still open for a crash.
+    // The delay holds the run's slot, so that another instance neither exceeds a limit nor mistakes the open
+    // run for a crash.
     private MessageEdit BeginningOf(PendingMessage message, long run) =>
         new(MessageAction.Begin, message.Stored)
         {
@@ -138,7 +146,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
     private void End(PendingMessage message, MessageEdit end) =>
         _ends.Add(end with { Run = Forget(message) });
 
-    // Returns the number of its run; 0 if that is unrecorded.
+    // Removes the message's recorded run, and returns the run's number; 0 if no run was recorded.
     private long Forget(PendingMessage message)
     {
         if (_begun is [] || _begun.Find(one => ReferenceEquals(one.Message, message.Stored)) is not { } begun)
@@ -157,7 +165,8 @@ internal sealed class MessageRuns(string id, EngineServices services)
         return Instance.HasTestClock() ? mean : Draw(mean - (mean / 3), Math.Min(mean + (mean / 3), max));
     }
 
-    // A service gives the same delay to all that it refuses in one moment.
+    // Adds jitter, because a throttling service returns the same delay to all requests that it rejects at
+    // once.
     private long DeferralOf(TimeSpan asked)
     {
         var least = Math.Clamp(asked.Ticks, DeferralMin.Ticks, DelayMax.Ticks);
@@ -179,7 +188,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
         services.Warnings.Add(LogId.AggregateMessageFailed, text, failed.Cause);
     }
 
-    // This comes before the run, because a process that ends can log nothing.
+    // Logs before the run, because a process that crashes can log nothing.
     private void WarnOfSuspect(PendingMessage message) => services.Warnings.Add(
         LogId.AggregateMessageFailed,
         $"The {message.Name} for the {services.Type.Describe(id)} runs alone, because a process has ended "

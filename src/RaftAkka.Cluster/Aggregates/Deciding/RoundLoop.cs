@@ -120,7 +120,7 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         }
     }
 
-    // The replies to other instances leave from this thread, after the lock.
+    // Replies to other instances are sent on this thread, after the lock is released.
     private void EndAndReply(Progress progress, RoundOutcomes? outcomes)
     {
         var actors = RunQueue.IsPoolIdle ? RunQueue.TryEnter() : null;

@@ -2,16 +2,16 @@ using RaftAkka.Cluster.Aggregates.Requests;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>The request or message stays first in its queue, and the next round decides it.</summary>
+/// <summary>The request or message stays at the head of its queue, and the next round decides it.</summary>
 internal sealed record DecideAgain
 {
     public static readonly DecideAgain Instance = new();
 }
 
-/// <summary>What a round has made of one request or message.</summary>
+/// <summary>A round's result for one request or message.</summary>
 internal readonly union Verdict(Outcome, DecideAgain);
 
-/// <summary>What one round returns. The first verdict on a request or message stays.</summary>
+/// <summary>The results of one round. The first verdict for each request or message wins.</summary>
 internal sealed class RoundOutcomes
 {
     private readonly Dictionary<Work, Verdict> _all = [];

@@ -13,7 +13,7 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
     public static DueSender Of(DueNotice notice, TimeSpan now) =>
         new(MessageKeys.PrefixOf(notice.Key), notice, notice.Key, now);
 
-    /// <summary>Whether this instance has just handled the message before its oldest one.</summary>
+    /// <summary>Whether this instance has just handled this sender's previous message.</summary>
     public bool WasServed { get; init; }
 
     /// <summary>The messages behind a blocked one must not wait for the end of their own back-off.</summary>
@@ -22,7 +22,7 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
 
     /// <summary>
     /// Whether an earlier claim of a message may have led to a run without an outcome. A notice that keeps
-    /// the back-off repeats a claim, as after the end of an instance.
+    /// the back-off repeats a claim, for example after an instance has died.
     /// </summary>
     public bool MayHaveRun(StoredReminder message) =>
         !WasServed && message.OpenClaims > (First.EndsBackoffOf is null ? 0 : 1);

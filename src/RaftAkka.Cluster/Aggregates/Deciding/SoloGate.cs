@@ -3,19 +3,20 @@ using RaftAkka.Cluster.Aggregates.Requests;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// Lets a message that may have ended its process run while this instance runs no other message, so that a
-/// further crash convicts no bystander. Nobody waits here, because a waiting round would hold up commands
-/// that a running handler may need: a round that may not enter ends, and is called again. Thread-safe.
+/// Runs a message that may have crashed its process (a suspect) while this instance runs no other message, so
+/// that a second crash is not blamed on an innocent message. The gate never blocks, because a waiting round
+/// would delay commands that a running handler may need. Instead, a round that is not admitted ends, and gets
+/// a callback. Thread-safe.
 /// </summary>
 internal sealed class SoloGate(WorkScheduler scheduler)
 {
-    // A further round is forgotten, and its messages come again after their back-off.
+    // Rounds beyond this limit get no callback, and their messages are redelivered after their back-off.
     private const int WaitingMax = 100_000;
 
-    // A suspect that is called may have been dropped, or may have moved.
+    // A suspect may never answer its callback, because it was dropped or has moved to another instance.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
-    // No further suspect begins once the other messages have waited for so long.
+    // No further suspect starts once the other messages have waited this long.
     private static readonly TimeSpan ClosedMax = TimeSpan.FromSeconds(15);
 
     private readonly Lock _gate = new();
@@ -34,17 +35,19 @@ internal sealed class SoloGate(WorkScheduler scheduler)
         /// <summary>A suspect waits until the running rounds have ended.</summary>
         Draining,
 
-        /// <summary>Nothing runs, and the first suspect is called.</summary>
+        /// <summary>Nothing runs, and the first suspect has got its callback.</summary>
         Calling,
 
         Alone,
 
-        /// <summary>The others run for as long as they have waited, so no suspects starve them.</summary>
+        /// <summary>
+        /// The other messages run for as long as they have waited, so that suspects cannot starve them.
+        /// </summary>
         Resting,
     }
 
-    /// <param name="again">Is posted when a round that may not enter should try again.</param>
-    /// <returns>Dispose it when the round has ended; null if the round must not run.</returns>
+    /// <param name="again">Is called back when a round that was not admitted should try again.</param>
+    /// <returns>A ticket to dispose when the round has ended; null if the round must not run.</returns>
     public IDisposable? TryEnter(Action again)
     {
         lock (_gate)
@@ -87,7 +90,7 @@ internal sealed class SoloGate(WorkScheduler scheduler)
             _running--;
             if (_state == State.Alone)
             {
-                // One kill can leave many suspects, which share the wait for a drain.
+                // One crash can leave many suspects. Run them back to back, so that they share one drain.
                 if (_suspects.Count > 0 && scheduler.Now - _closedAt < ClosedMax) Become(State.Draining);
                 else Reopen();
             }

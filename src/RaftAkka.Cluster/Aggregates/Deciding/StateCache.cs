@@ -18,7 +18,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private volatile CommittedState? _current = cached;
 
-    // The next load may continue it, if the journal has only other code's snapshot.
+    // The next load may continue from this state, if the journal's only snapshot was computed by different
+    // code.
     private CommittedState? _outdated;
     private LoadLimiter.Ticket? _load;
     private bool _hasCaller;
@@ -32,7 +33,7 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     /// <summary>The persistence id in UTF-8.</summary>
     public byte[] Name { get; } = Encoding.UTF8.GetBytes(services.Type.PersistenceIdOf(id));
 
-    /// <summary>Null before a load, and after a write has found it outdated.</summary>
+    /// <summary>Null before a load, and after a write has found the state outdated.</summary>
     public CommittedState? Current => _current;
 
     /// <summary>The monotonic time at which the open load has begun; null without one.</summary>
@@ -70,8 +71,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     }
 
     /// <summary>
-    /// Returns another state than an outdated one. That may be outdated too, so a write or a lookup must
-    /// confirm it.
+    /// Returns a replacement for an outdated state. The replacement may be outdated too, so a write or a
+    /// lookup must confirm it.
     /// </summary>
     public async ValueTask<CommittedState> ReplaceAsync(CommittedState? outdated) =>
         (await ReplaceAsync(outdated, mustBeCurrent: false).ConfigureAwait(false)).State;

@@ -38,7 +38,7 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
     public abstract DecisionCause CauseWith(Outcome outcome);
 
     /// <summary>The key to pass on. Other services store it, so its bytes are a format.</summary>
-    /// <param name="persistenceId">That of its aggregate.</param>
+    /// <param name="persistenceId">The aggregate's persistence id.</param>
     /// <param name="erases">How often that id was erased.</param>
     public abstract string KeyFor(string persistenceId, long erases);
 
@@ -54,7 +54,7 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
 internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, EngineServices services)
     : Work(first.Kind, first.Trace, services.Scheduler.Now)
 {
-    // If an erase overtakes a run, the command runs again. Its handler must then get the same key.
+    // If the id is erased during a run, the command runs again. Its handler must then get the same key.
     private long? _erasesAtFirstRun;
 
     public override string Name => body.Name;
@@ -70,7 +70,7 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
     public byte[] Fingerprint => first.Fingerprint;
 
-    /// <summary>Those of its first attempt, whose headers the handler gets.</summary>
+    /// <summary>The caller hashes of the first attempt, whose headers the handler gets.</summary>
     public CallerHashes CallerHashes { get; } = CallerHashes.Of(first.Key, body);
 
     /// <summary>The latest deadline of its callers.</summary>
@@ -131,7 +131,8 @@ internal sealed class PendingMessage : Work
             Name = "message";   // ReadInput throws the same again, which fails only this message.
         }
 
-        // Each paced run is recorded, so an earlier claim of a paced message proves no run.
+        // Every run of a throttled message is recorded, so an earlier claim alone does not mean that it has
+        // run.
         OpenRuns = stored.Status?.OpenRuns is > 0 and var open ? Math.Min(open + 1, MessageStatus.RunAlone)
             : Pace is not null ? MessageStatus.FirstRun
             : sender.MayHaveRun(stored) ? MessageStatus.RepeatedRun
@@ -148,7 +149,9 @@ internal sealed class PendingMessage : Work
     /// <summary>Its <see cref="MessageStatus.OpenRuns"/> in this run; 0 if it needs no record.</summary>
     public int OpenRuns { get; }
 
-    /// <summary>Whether a recorded run of it has had no outcome, so that it must run alone.</summary>
+    /// <summary>
+    /// Whether a recorded run of this message ended without an outcome, so that it must run alone.
+    /// </summary>
     public bool IsSuspect => OpenRuns == MessageStatus.RunAlone;
 
     public bool SharesRound => !IsAsync && Pace is null && !IsSuspect;
@@ -156,7 +159,7 @@ internal sealed class PendingMessage : Work
     /// <summary>Whether its handler has begun in this round, and has not returned a decision.</summary>
     public bool IsUndecided { get; private set; }
 
-    /// <summary>Its failures before this run. It is known once the handler has begun.</summary>
+    /// <summary>The number of failures before this run. It is set when the handler starts.</summary>
     public int Failures { get; private set; }
 
     public override ActivityContext Trace => _ownTrace?.Value ?? base.Trace;

@@ -37,8 +37,8 @@ internal sealed class AggregateDelivery(
     public override Task<bool> AwaitsRetryAsync(StoredReminder reminder) =>
         route.AwaitsRetryAsync(NoticeOf(reminder));
 
-    // A claim of nothing only fetches the leader's time, on which the due time of a new message depends.
-    // A report about nothing shows whether the journal has lanes.
+    // An empty claim only fetches the leader's time, on which the due time of a new message depends. An empty
+    // report finds out whether the journal supports lanes.
     protected override async Task BeginAsync(CancellationToken token)
     {
         await Store.ClaimAsync(QueueBytes, countMax: 0, token).ConfigureAwait(false);
@@ -63,8 +63,9 @@ internal sealed class AggregateDelivery(
             else NotifySender(ordered);
         }
 
-        // Their senders did not know the limit. A fan-out waits in its lane before any recipient is loaded,
-        // and a single message may not have to wait.
+        // The senders of these messages did not know the limit. Enqueue a fan-out in its lane before any
+        // recipient is loaded. A single message goes straight to its recipient, because it may not have to
+        // wait.
         var edits = paced.ConvertAll(
             one => new MessageEdit(MessageAction.Enqueue, one.Messages[0]) { Pace = one.Pace });
         if (edits.Count < 2
@@ -73,14 +74,16 @@ internal sealed class AggregateDelivery(
         return claimed.Count;
     }
 
-    // The oldest message of a sender may have failed, and the newest brings all before it along.
+    // Notify for the oldest message, which may have failed, and for the newest, whose notice covers all
+    // earlier ones.
     private void NotifySender(List<StoredReminder> ordered)
     {
         Notify(ordered[0]);
         if (ordered.Count > 1) Notify(ordered[^1]);
     }
 
-    // Only the recipient deserializes a message, and it also paces those whose stored name is unknown here.
+    // Finds the limit by the stored type name, because only the recipient deserializes a message. If the name
+    // is unknown here, the recipient applies the limit.
     private Pace? FindPace(StoredReminder message)
     {
         if (!HasPaces || message.Status?.Step == LaneStep.Invited) return null;

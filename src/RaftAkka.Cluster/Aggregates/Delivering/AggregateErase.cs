@@ -4,12 +4,12 @@ using RaftAkka.Persistence.Calls;
 
 namespace RaftAkka.Cluster.Aggregates.Delivering;
 
-/// <summary>Gives an erase the recipient and the options of a class of aggregates.</summary>
-/// <param name="services">Those of the class in this process.</param>
-/// <param name="store">Has the clock for all waits, which a test does not stop.</param>
+/// <summary>Supplies the recipient and the options for erasing an aggregate of one class.</summary>
+/// <param name="services">The services of the class in this process.</param>
+/// <param name="store">Provides the clock for all waits, which keeps running in tests.</param>
 internal sealed class AggregateErase(EngineServices services, ReminderStore store)
 {
-    /// <returns>Null unless this class has the persistence id.</returns>
+    /// <returns>Null unless the persistence id belongs to this class.</returns>
     public EraseOptions? OptionsOf(string persistenceId) =>
         services.Type.Naming.OwnerOf(persistenceId) is not { } owner ? null : new()
         {

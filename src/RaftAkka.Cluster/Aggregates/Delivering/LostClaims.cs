@@ -3,18 +3,19 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates.Delivering;
 
 /// <summary>
-/// Paced messages need many claims a second, and each is a write. So an instance that keeps losing them to
-/// another one pauses its own. The winner also takes all other messages of the class.
+/// Throttled messages need many claims a second, and each claim is a write. So an instance whose claims keep
+/// losing to another instance backs off. The winner then also claims all other messages of the class.
 /// </summary>
 internal sealed class LostClaims
 {
-    // One claim of the winner can come a moment too early, which must not make it pause too.
+    // The winner's claim can be empty once, by coming slightly too early. That must not make the winner back
+    // off too.
     private const int LossesBeforePause = 2;
 
     // After a claim that has found messages, the journal asks for the next one within this time.
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(50);
 
-    // If the winner dies, messages wait so much longer.
+    // If the winning instance dies, messages are delayed by up to this long.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private int _losses;

@@ -42,8 +42,8 @@ internal sealed class FailingMessages(JournalClient journal)
             .ConfigureAwait(false);
 
     /// <summary>
-    /// The oldest that are still pending, as the journal has them. One may be dropped, parked, or handled
-    /// elsewhere.
+    /// Lists the oldest failing messages that the journal still has as pending. Others may have been dropped,
+    /// parked, or handled elsewhere.
     /// </summary>
     public async IAsyncEnumerable<(StoredReminder Pending, MessageFailure Failure)> ListPendingAsync(
         [EnumeratorCancellation] CancellationToken token)

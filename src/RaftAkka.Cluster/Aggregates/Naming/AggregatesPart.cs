@@ -4,11 +4,11 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster.Aggregates.Naming;
 
 /// <summary>
-/// Refuses the names of a release's aggregates if they would hide stored data. The catalog only raises the
-/// suspicion. Each refusal names an id or a message that the journal has.
+/// Refuses a release whose aggregate names would hide stored data. A difference from the catalog is not
+/// enough: each refusal names an id or a message that exists in the journal.
 /// </summary>
 /// <param name="today">The aggregates of this release.</param>
-/// <param name="stored">Asks the journal.</param>
+/// <param name="stored">Looks up stored data in the journal.</param>
 internal sealed class AggregatesPart(IReadOnlyList<AggregateEntry> today, StoredUnderNames stored)
     : ICatalogPart
 {
@@ -30,7 +30,8 @@ internal sealed class AggregatesPart(IReadOnlyList<AggregateEntry> today, Stored
 
     private static string Quote(string stored) => $"\"{MessageText.Line(stored)}\"";
 
-    // The entries of the same aggregate, the latest first. A state only identifies a class that has no heir.
+    // The earlier entries of the same aggregate, the latest first. A match by state type only counts if no
+    // other current class succeeds that entry.
     private List<AggregateEntry> FindEarlier(AggregateEntry own, List<AggregateEntry> ran) =>
     [
         .. ran.Where(one => one.System == own.System).Where(one => one.Class == own.Class
@@ -66,8 +67,8 @@ internal sealed class AggregatesPart(IReadOnlyList<AggregateEntry> today, Stored
         return null;
     }
 
-    // Decisions under a prefix that is unrelated to all listed ones are older than the catalog. So this
-    // aggregate has run beside the other, in another program of the cluster.
+    // Decisions under a prefix that is unrelated to all prefixes in the catalog predate the catalog. So this
+    // aggregate was not renamed: it has run beside the other one, in another program of the cluster.
     private async Task<bool> HasRunUnlistedAsync(
         AggregateEntry own, List<string> listed, CancellationToken token) =>
         !listed.Exists(one => own.IdPrefix.StartsWith(one, StringComparison.Ordinal))

@@ -8,17 +8,19 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Naming;
 
 /// <summary>
-/// Finds what the journal has under a prefix or a region. It keeps each answer: a refused instance asks again
-/// and again, a search may read all ids, and a queue in use is sometimes empty.
+/// Finds what the journal has under a prefix or a region. It caches each answer for three reasons: a refused
+/// instance keeps asking, a search may read all ids, and a queue in use is sometimes empty.
 /// </summary>
 internal sealed class StoredUnderNames(JournalClient journal)
 {
-    // Each costs a query, and an aggregate may be about to take over millions of ids from actors.
+    // Each lookup costs a query, and an aggregate may be about to take over millions of ids from actors.
     private const int DecisionLookupsMax = 1000;
 
     private readonly Dictionary<(string Question, string Name), string?> _answers = [];
 
-    /// <summary>Finds a persistence id with a prefix, and without any longer one of some others.</summary>
+    /// <summary>
+    /// Finds a persistence id that has the prefix, and none of the longer prefixes among the others.
+    /// </summary>
     public Task<string?> FindIdAsync(string prefix, IEnumerable<string> others, CancellationToken token) =>
         AskOnceAsync(nameof(FindIdAsync), prefix, IdsAsync(prefix, others, token), token);
 

@@ -28,7 +28,7 @@ internal abstract record Outcome
     public static Outcome Decode(ReadOnlySpan<byte> bytes) => Decode(bytes, out _);
 
     /// <param name="bytes">The outcome's bytes.</param>
-    /// <param name="tail">What a stored one has behind them.</param>
+    /// <param name="tail">The fields that follow a stored outcome.</param>
     public static Outcome Decode(ReadOnlySpan<byte> bytes, out OutcomeTail tail)
     {
         var fields = new Unpacker(bytes);

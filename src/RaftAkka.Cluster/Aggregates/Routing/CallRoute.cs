@@ -2,7 +2,7 @@ using RaftAkka.Cluster.Aggregates.Calling;
 
 namespace RaftAkka.Cluster.Aggregates.Routing;
 
-/// <summary>Where the last attempt of a call to a shard has gone.</summary>
+/// <summary>The destination of a call's last attempt to reach a shard.</summary>
 internal abstract record CallRoute(ShardRoute Shard) : ICallRoute
 {
     public string? Problem => Shard.Problem;

@@ -3,7 +3,7 @@ namespace RaftAkka.Cluster.Aggregates.Routing;
 /// <summary>What this instance knows about a shard's home, which is the instance that runs it.</summary>
 internal enum HomeState
 {
-    /// <summary>Nothing waits for the home, or nothing has waited for long.</summary>
+    /// <summary>No request waits for the home, or none has waited for long.</summary>
     Answering,
 
     /// <summary>The home has not answered a probe yet. Requests still go to it.</summary>
@@ -15,7 +15,9 @@ internal enum HomeState
     /// <summary>The connection to the home has closed.</summary>
     Closed,
 
-    /// <summary>The home serves, but Akka's coordinator does not tell this instance where.</summary>
+    /// <summary>
+    /// The home is working, but Akka's coordinator does not tell this instance where it is.
+    /// </summary>
     Untold,
 }
 
@@ -24,9 +26,10 @@ internal enum HomeState
 /// overload of this instance also delays the ticks, and so cannot make a home look silent.
 /// </summary>
 /// <remarks>
-/// Time leads from Answering to Suspected, and then to Silent. Meanwhile a search for the home runs, which
-/// can lead to Closed or Untold, and back. Any answer leads to Answering. Only one thread ticks, and only a
-/// tick changes the state. The methods that begin with <c>On</c> are thread-safe.
+/// Without answers, the state goes from Answering to Suspected, and then to Silent. Meanwhile a search for
+/// the home runs, which can change the state to Closed or Untold, and back. Any answer resets it to
+/// Answering. Only one thread ticks, and only a tick changes the state. The methods that begin with <c>On</c>
+/// are thread-safe.
 /// </remarks>
 internal sealed class HomeWatch(int shard, IShardNetwork network)
 {
@@ -35,8 +38,9 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // Most calls have their reply by then, so a healthy shard gets few probes.
     private const int TicksBeforeProbe = 3;
 
-    // A probe may take twice as long as the last one, within these limits. So a slow home counts as silent
-    // only once, unless it exceeds the upper limit. That limit leaves a query time to try its replica first.
+    // A probe's timeout is twice the last probe's round trip, within these limits. So a slow home counts as
+    // silent only once, unless it exceeds the upper limit. That limit leaves a query time to try its replica
+    // first.
     private const int TimeoutTicksMin = 5;
     private const int TimeoutTicksMax = 18;
 
@@ -48,10 +52,12 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // An instance gives its handlers 8 s to end before their shard moves.
     private const int MoveTicks = 180;
 
-    // Between its two homes, a moving shard runs nowhere. If that lasts longer, the move is interrupted.
+    // Between its two homes, a moving shard runs nowhere. If the gap lasts longer than this, the move counts
+    // as interrupted.
     private const int GapTicks = 24;
 
-    // Any thread sets these. The next tick clears the first two, and the next probe clears the third.
+    // Any thread may set these flags. The next tick clears the first two, and the next probe clears the
+    // third.
     private bool _hasReply;
     private bool _hasProbeAnswer;
     private volatile bool _needsProbe;
@@ -59,10 +65,11 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // Whether the home has ever answered. Until then the shard may not exist, and a probe would create it.
     private bool _hasEverAnswered;
 
-    // How long something has waited without any answer. It is at most TicksBeforeProbe exactly in Answering.
+    // The ticks spent waiting without any answer. The value is at most TicksBeforeProbe if and only if the
+    // state is Answering.
     private int _quietTicks;
 
-    // The ticks since the oldest unanswered probe; null without one. A reply to a call does not end it.
+    // The ticks since the oldest unanswered probe; null without one. A reply to a call does not reset it.
     private int? _probeAge;
 
     // Only the answer to a probe changes it, so it is constant outside Answering.
@@ -71,13 +78,13 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // The home's instance in Closed, its shard's actor in Untold, and null in every other state.
     private string? _address;
 
-    // The open search, and whether the last one has found that Akka routes the shard to an instance.
-    // In Answering, they are null and false.
+    // The running search, and whether the last search found that Akka routes the shard to an instance. In
+    // Answering, they are null and false.
     private Task<ShardHome?>? _search;
     private bool _isPlaced;
 
-    // The quiet ticks when a search last found a draining home, and whether the last one has found no home.
-    // In Answering, they are 0 and false.
+    // The value of _quietTicks when a search last found a draining home, and whether the last search found no
+    // home. In Answering, they are 0 and false.
     private int _lastDraining;
     private bool _hasNoHome;
 
@@ -107,7 +114,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
 
     public void OnProbeAnswered() => Volatile.Write(ref _hasProbeAnswer, true);
 
-    /// <summary>A notice has no reply, so only a probe shows that the home is there.</summary>
+    /// <summary>A notice has no reply, so only a probe shows that the home is alive.</summary>
     public void OnNotice() => _needsProbe = true;
 
     /// <summary>Asks for a probe although no call waits, unless the home has never answered.</summary>
@@ -141,7 +148,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
 
     private void BecomeAnswering()
     {
-        // A late answer has measured the outage, and not the link. A new probe corrects the timeout.
+        // A late answer measures the outage, not the round trip. A new probe corrects the timeout.
         if (State is HomeState.Closed or HomeState.Untold || HasTimedOut) Probe();
         (State, _address) = (HomeState.Answering, null);
         (_quietTicks, _search, _isPlaced, _isProbeBuffered) = (0, null, false, false);

@@ -11,7 +11,9 @@ internal sealed record ConnectedHome(string Instance) : ShardHome;
 /// <summary>The shard runs at no instance but one whose connection has closed.</summary>
 internal sealed record ClosedHome(string Instance) : ShardHome;
 
-/// <summary>The shard serves, but its coordinator cannot tell where, or waits in vain to move it.</summary>
+/// <summary>
+/// The shard is working, but its coordinator cannot tell where it is, or is stuck trying to move it.
+/// </summary>
 /// <param name="Shard">The path of the shard's actor, which is used like a stand-in.</param>
 internal sealed record UntoldHome(string Shard) : ShardHome;
 
@@ -34,7 +36,9 @@ internal interface IShardNetwork
 {
     bool AreAllReachable { get; }
 
-    /// <summary>The outcome of every attempt while this instance may make no calls; otherwise null.</summary>
+    /// <summary>
+    /// The outcome of every attempt while this instance must not make calls; otherwise null.
+    /// </summary>
     Outcome? Refusal { get; }
 
     /// <summary>False while a probe would delay the stop of this instance.</summary>

@@ -47,7 +47,7 @@ internal sealed class MissingHomes(EngineServices services, IShardNetwork networ
         _problem = problem;
     }
 
-    // The search begins before the limit, so that the first report has the cause.
+    // The search starts before the time limit, so that the first report includes the cause.
     private void SearchCause(TimeSpan now)
     {
         if (_search is { IsCompletedSuccessfully: true }) _cause = _search.Result;

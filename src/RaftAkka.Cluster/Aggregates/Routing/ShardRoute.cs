@@ -11,11 +11,12 @@ namespace RaftAkka.Cluster.Aggregates.Routing;
 /// </summary>
 internal sealed class ShardRoute(int shard, EngineServices services, CallTable calls, IShardNetwork network)
 {
-    // Keeps a new call behind the open ones while those are rerouted.
+    // Keeps a new call from overtaking the open calls while they are rerouted.
     private readonly Lock _gate = new();
 
-    // The first open command with effects of each id, while the shard has more than one route. A later
-    // command on another route would overtake it, and the conflict would make its handler run again.
+    // For each id, the first open command that may have side effects, while the shard has more than one
+    // route. A later command on another route would overtake it, and the conflict would make its handler run
+    // again.
     private readonly Dictionary<string, (long CallId, string? StandIn)> _firstEffects =
         new(StringComparer.Ordinal);
 
@@ -27,7 +28,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, CallTable c
     private readonly bool _mayWriteWithEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: not InputKind.Query, Value: true });
 
-    // What the last Update has found. Both stand-ins are null while the home is reachable.
+    // The result of the last Update. Both stand-ins are null while the home is reachable.
     private bool _isUnreachable;
     private string? _standIn;
     private string? _standInForEffects;
@@ -70,7 +71,9 @@ internal sealed class ShardRoute(int shard, EngineServices services, CallTable c
     }
 
     /// <summary>Chooses the stand-ins for the home's state, and offers each open call its route.</summary>
-    /// <returns>Whether notices may be lost, and now have a route: a new stand-in, or a home.</returns>
+    /// <returns>
+    /// Whether notices may have been lost, and can now be resent to a new stand-in or to the home.
+    /// </returns>
     public bool Update(StandInSearch standIns)
     {
         var needsStandIn = Home.IsUnreachable && !(_mayWriteWithEffects && Home.MayBeMoving);
@@ -98,7 +101,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, CallTable c
         }
     }
 
-    // Every attempt leaves here, under the lock.
+    // Every attempt is sent from here, under the lock.
     private void Transmit(OpenCall call)
     {
         if (network.Refusal is { } refusal)

@@ -122,8 +122,8 @@ internal sealed class ShardRouter : ICallRouter
         return called.Count > 0 || diverted.Count > 0 || Array.Exists(_shards, shard => !shard.Home.IsIdle);
     }
 
-    // A silent instance usually has more shards. If it was also the leader, their messages only come after
-    // the election, and should then find their stand-ins at once.
+    // A silent instance usually hosts other shards too, so probe them all. If it was also the leader, their
+    // messages only arrive after the election, and should then find their stand-ins at once.
     private void DoubtAllAtFirstSilence()
     {
         var hasSilentShard = Array.Exists(_shards, shard => shard.Home.IsUnreachable);
@@ -131,6 +131,6 @@ internal sealed class ShardRouter : ICallRouter
         _hadSilentShard = hasSilentShard;
     }
 
-    // The table also has the calls to other classes.
+    // The call table also contains the calls to other classes.
     private CallRoute? RouteOf(OpenCall call) => call.Router == this ? (CallRoute?)call.Route : null;
 }

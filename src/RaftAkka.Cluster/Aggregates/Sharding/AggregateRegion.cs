@@ -42,7 +42,7 @@ internal sealed class AggregateRegion : IAggregateAccess, IShardRoute
         _router.Rerouted += lost.Repeat;
         instance.Closed.Closed += lost.Repeat;
 
-        // Without a region, the delivery stays paused. Other classes can still store messages to this one.
+        // Without a region, delivery stays paused. Other classes can still send messages to this class.
         reminders.Recipients.Add(delivery, region.Collision is null ? region.Actor : instance.Replies);
         JournalConnection.Of(System, reminders.Settings.Journal).AggregateErases
             .Add(new AggregateErase(services, reminders.Store).OptionsOf);

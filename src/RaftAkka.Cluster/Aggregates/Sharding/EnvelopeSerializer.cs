@@ -18,8 +18,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
 {
     public const int Id = 4715;
 
-    // On the wire, a question is a notice and a probe is an expired query, each followed by its mark.
-    // Release 0.8.0 reads no other form.
+    // On the wire, a retry question is encoded as a notice, and a probe as an expired query, each followed by
+    // a marker. Release 0.8.0 reads no other form.
     private const int RetryQuestionMark = 1;
     private const int ProbeMark = 1;
     private const int SecondHashMark = 2;

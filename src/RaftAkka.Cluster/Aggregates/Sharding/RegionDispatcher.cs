@@ -19,7 +19,7 @@ internal sealed class RegionDispatcherConfigurator(Config config, IDispatcherPre
 }
 
 /// <summary>
-/// Lets one thread carry a request of an aggregate from its socket through the region to the shard, or from
+/// Lets a single thread carry an aggregate's request from the socket through the region to the shard, or from
 /// the region to the socket. These actors run none of the application's code. Akka gives all regions the same
 /// dispatcher, so this one passes every other actor to the dispatcher that Akka would have chosen.
 /// </summary>
@@ -46,7 +46,7 @@ internal sealed class RegionDispatcher : CallerRunsDispatcher
         (Throughput, ThroughputDeadlineTime) = (usual.Throughput, usual.ThroughputDeadlineTime);
     }
 
-    /// <summary>Gives this dispatcher to an actor of the aggregates, if their regions have it.</summary>
+    /// <summary>Assigns this dispatcher to one of the aggregates' actors, if their regions use it.</summary>
     public static Props Join(ActorSystem system, Props props) =>
         system.Settings.Config.GetString(Key) == Section ? props.WithDispatcher(Section) : props;
 

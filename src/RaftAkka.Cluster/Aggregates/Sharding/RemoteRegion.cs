@@ -13,7 +13,7 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>
 /// One class of aggregates in a process that is only a client. Its requests enter the sharding at a member's
-/// region, and the shards reply directly. <see cref="OpenCall"/> repeats what is lost. Thread-safe.
+/// region, and the shards reply directly. <see cref="OpenCall"/> resends lost requests. Thread-safe.
 /// </summary>
 internal sealed class RemoteRegion : IAggregateAccess, ICallRouter
 {
@@ -57,7 +57,7 @@ internal sealed class RemoteRegion : IAggregateAccess, ICallRouter
         entry.Region.Tell(new RequestEnvelope(shard, call.Request), _replies);
     }
 
-    // Runs while calls are open. A later attempt begins it again.
+    // Runs while calls are open. A later attempt restarts it.
     private async Task WatchAsync()
     {
         do

@@ -14,7 +14,7 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 /// <param name="Replies">The <see cref="InstanceActor"/>.</param>
 /// <param name="Stages">How far the members have started.</param>
 /// <param name="Closed">The members whose connection has closed.</param>
-/// <param name="Release">Whether this instance may run its aggregates.</param>
+/// <param name="Release">Whether this instance's release may run its aggregates.</param>
 internal sealed record InstanceNetwork(
     ExtendedActorSystem System, IActorRef Replies, StartStages Stages, ClosedConnections Closed,
     ReleaseGate Release);
@@ -63,7 +63,7 @@ internal sealed class ShardNetwork : IShardNetwork
     /// <summary>Is raised when the attempts of all open calls may be lost.</summary>
     public event Action? EntryChanged;
 
-    /// <summary>Why this instance makes no calls; null if it may.</summary>
+    /// <summary>Why this instance must not make calls; null if it may.</summary>
     public string? Obstacle => _instance.Release.Refusal ?? _region.Collision ?? _peers.Obstacle;
 
     public Outcome? Refusal => Obstacle is { } obstacle
@@ -167,7 +167,8 @@ internal sealed class ShardNetwork : IShardNetwork
             : new NoHome();
     }
 
-    // Its own region no longer delivers to a shard whose move has begun. The shard does, until it drains.
+    // A region stops delivering to its shard once a move has begun. The shard's actor still takes requests
+    // until it drains, so probe it directly.
     private async Task<ShardHome> ExamineAsync(int shard, Address home)
     {
         var actor = $"{home}/system/{PathOf(shard)}";

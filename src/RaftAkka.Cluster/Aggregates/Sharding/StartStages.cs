@@ -20,8 +20,8 @@ internal enum StartStage
 }
 
 /// <summary>
-/// Knows the <see cref="StartStage"/> of each member. Until it is ready, an instance has an actor as a
-/// marker. Thread-safe.
+/// Knows the <see cref="StartStage"/> of each member. An instance runs a marker actor until it is ready.
+/// Thread-safe.
 /// </summary>
 internal sealed class StartStages
 {

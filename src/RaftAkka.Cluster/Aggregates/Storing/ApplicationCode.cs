@@ -9,7 +9,7 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Identifies the code that computes the states of each class of aggregates. Thread-safe.</summary>
-/// <param name="payloads">Has the typed values and the upcaster.</param>
+/// <param name="payloads">Provides the typed values and the upcaster.</param>
 /// <param name="journal">The section of the journal's plugin, with its event adapters.</param>
 /// <param name="entry">The program, which provides the aggregates' services; null if unknown.</param>
 internal sealed class ApplicationCode(Payloads payloads, Config journal, Assembly? entry)
@@ -26,9 +26,9 @@ internal sealed class ApplicationCode(Payloads payloads, Config journal, Assembl
         return CodeHash.Of(roots);
     });
 
-    /// <summary>The id also has the value of the initial state, which a setting may change.</summary>
+    /// <summary>The id also covers the initial state's value, which a setting may change.</summary>
     /// <param name="type">The class.</param>
-    /// <param name="log">Hears why the whole build counts, if it does.</param>
+    /// <param name="log">Gets the reason if the hash has to cover the whole build.</param>
     public CodeId IdOf(AggregateType type, ILoggingAdapter log)
     {
         var code = HashOf(type.Class, type.State);

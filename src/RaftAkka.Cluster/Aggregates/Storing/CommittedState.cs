@@ -9,7 +9,7 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// so nothing leaves an aggregate before the journal has confirmed it.
 /// </summary>
 /// <param name="Value">The application's state.</param>
-/// <param name="Revision">The number of decisions, with those before the id's erases.</param>
+/// <param name="Revision">The number of decisions, including those before any erase of the id.</param>
 /// <param name="Highest">The sequence number of the last event, which is the version.</param>
 /// <param name="KnownOffset">The journal's last offset at the load: see <see cref="ActorCommand"/>.</param>
 internal sealed record CommittedState(object Value, long Revision, long Highest, long KnownOffset)
@@ -27,10 +27,15 @@ internal sealed record CommittedState(object Value, long Revision, long Highest,
     /// <summary>The sequence number of the next event.</summary>
     public long NextNumber => Math.Max(Highest, Numbering.Floor) + 1;
 
-    /// <summary>Whether it rests on a snapshot without a hash, which this code cannot replay.</summary>
+    /// <summary>
+    /// Whether the state is based on a snapshot without a code hash, whose events this code cannot replay.
+    /// </summary>
     public bool IsUnconfirmed { get; init; }
 
-    /// <summary>An erase or a loss takes events away, so a lower number proves nothing after one.</summary>
+    /// <summary>
+    /// An erase or a data loss removes events, so sequence numbers from before and after it cannot be
+    /// compared.
+    /// </summary>
     public static bool IsSameHistory(Gaps gaps, long knownOffset) =>
         gaps.ErasedAt <= knownOffset && !gaps.HasLossSince(knownOffset);
 

@@ -21,11 +21,15 @@ internal sealed class UnusableHistoryException(string fact, string cure, Excepti
     /// </summary>
     public bool IsOfConstructor { get; init; }
 
-    /// <summary>Whether the snapshot that a takeover has kept is unreadable. No event replaces it.</summary>
+    /// <summary>
+    /// Whether the snapshot that a takeover has kept is unreadable. The events cannot rebuild that state.
+    /// </summary>
     public bool IsOfKeptState { get; init; }
 }
 
-/// <summary>An erase, a restore or a new snapshot has overtaken a load, which has to begin again.</summary>
+/// <summary>
+/// An erase, a restore or a new snapshot has invalidated a running load, which must start again.
+/// </summary>
 internal sealed class LoadOvertakenException()
     : InvalidOperationException("The aggregate's history has changed while it was loaded.");
 
@@ -67,7 +71,7 @@ internal sealed class History
     /// <summary>The number of events, with deleted ones.</summary>
     public long Count => Numbering.CountTo(Highest);
 
-    // The load then still has the work item of its only read, on which the application's code may run.
+    // If true, the load still runs in the work item of its only read, where the application's code may run.
     private bool IsFromOneView => Replica is { HasReadAgain: false };
 
     /// <param name="services">Those of the aggregate's class.</param>
@@ -120,10 +124,10 @@ internal sealed class History
         QueryAsync(new ReadPage(Source.Id, _name, after, long.MaxValue));
 
     /// <summary>
-    /// Where a replay without a usable snapshot begins: at one that a takeover has kept, or else at the first
-    /// event.
+    /// Where a replay without a usable snapshot starts: at a snapshot that a takeover has kept, or else at
+    /// the first event.
     /// </summary>
-    /// <param name="to">A later snapshot does not count.</param>
+    /// <param name="to">Snapshots after this number are ignored.</param>
     /// <exception cref="UnusableHistoryException">The constructor or the serializer has thrown.</exception>
     public async Task<ReplayStart> FindStartAsync(long to = long.MaxValue)
     {
@@ -210,7 +214,8 @@ internal sealed class History
 
     /// <summary>
     /// A load takes several reads, which must not mix the events before an erase with those after it. And a
-    /// snapshot beyond the last event only fits if no event has come since: an actor can leave such a one.
+    /// snapshot beyond the last event (which an actor can leave) is only valid if no event has been stored
+    /// since.
     /// </summary>
     /// <param name="snapshotNr">The number of the snapshot that was used; 0 for none.</param>
     public async Task RequireUnchangedAsync(long snapshotNr)

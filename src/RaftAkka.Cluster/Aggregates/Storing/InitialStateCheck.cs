@@ -28,8 +28,8 @@ internal sealed class InitialStateCheck(
     private volatile bool _hasVaried;
 
     /// <summary>
-    /// Whether a load has begun with another initial state than the one in the code's id, such as after a
-    /// setting was reloaded. The snapshots of this process then have no hash.
+    /// Whether a load started from an initial state other than the one hashed into the code id, such as after
+    /// a setting was reloaded. The snapshots of this process then have no code hash.
     /// </summary>
     public bool HasVaried => _hasVaried;
 
@@ -64,7 +64,7 @@ internal sealed class InitialStateCheck(
                 + "it. Create the initial state in the constructor, and let Apply return a new state.");
     }
 
-    // A static instance would be its own copy.
+    // Start from a shallow copy, because copying a static instance would return that same instance.
     private static object? CopyOf(object state) =>
         StateCopy.Of(Types.ShallowCopy(state), JsonStateMachineCodec.Default.ShapeOf(state.GetType()));
 

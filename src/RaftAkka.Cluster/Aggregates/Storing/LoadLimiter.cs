@@ -9,7 +9,7 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// starves, unless memory is short. Thread-safe.
 /// </summary>
 /// <param name="scheduler">Continues the loads that have waited.</param>
-/// <param name="loadsMax">The most that run at once. The long ones share a quarter of that.</param>
+/// <param name="loadsMax">The maximum number of concurrent loads. Long loads share a quarter of it.</param>
 /// <param name="isShortOfMemory">While it returns true, only one load runs. It must return at once.</param>
 internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bool> isShortOfMemory)
 {
@@ -24,7 +24,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     // A snapshot's bytes, their copy and the state together take several times its size.
     private const long SnapshotBytesPerWeight = 8 << 20;
 
-    // That of the short loads, and one for each digit of a count.
+    // One lane for short loads, and one for each possible number of digits in an event count.
     private const int LaneCount = 1 + 19;
 
     private readonly Lock _gate = new();
@@ -66,7 +66,8 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private Lane LaneOf(int weight, long events) =>
         _lanes[weight == 0 ? 0 : 1 + (int)Math.Log10(Math.Max(events, 1))];
 
-    // A lane that has filled the whole quarter keeps its loads when others arrive, but starts no further one.
+    // A lane that uses the whole quarter keeps its running loads when other lanes get work, but starts no
+    // more.
     private bool HasRoomFor(Lane lane, int weight)
     {
         if (lane.Weight == 0) return true;
@@ -108,15 +109,15 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     }
 
     /// <summary>
-    /// Loads of about one length. Those with and without a caller alternate strictly, so a backlog of
-    /// messages holds up no call, and light loads cannot keep a heavy one waiting.
+    /// Loads of similar length. Loads with and without a caller alternate strictly, so a backlog of messages
+    /// holds up no call, and light loads cannot keep a heavy one waiting.
     /// </summary>
     public sealed class Lane
     {
         private readonly LinkedList<Ticket> _withCaller = [], _withoutCaller = [];
         private bool _prefersCaller;
 
-        /// <summary>That of its loads that run.</summary>
+        /// <summary>The total weight of the lane's running loads.</summary>
         public int Weight { get; set; }
 
         public bool HasWaiting => Next is not null;
@@ -158,7 +159,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
         /// <summary>Ends when the load may run. A load that runs stops counting meanwhile.</summary>
         /// <param name="weight">0 until the load is known to be long.</param>
-        /// <param name="events">The most that a long load applies.</param>
+        /// <param name="events">The maximum number of events that a long load applies.</param>
         public Task WaitAsync(int weight, long events = 0)
         {
             lock (_limiter._gate)

@@ -5,18 +5,18 @@ using RaftAkka.Persistence.Events;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Knows whether the journal's client may read all ids of one class. No server checks a read of the local
-/// replica, so this asks them for the ids' prefix. The client's query also waits until this release is
-/// admitted. Thread-safe.
+/// Caches whether the journal's client may read all ids of one class. No server authorizes a read of the
+/// local replica, so this class sends the servers a query for the ids' prefix. The client's query also waits
+/// until this release is admitted. Thread-safe.
 /// </summary>
 internal sealed class ReadPermission(StoringServices services)
 {
-    /// <summary>A renewed certificate may have another role.</summary>
+    /// <summary>The cached answer expires, because a renewed certificate may have a different role.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromMinutes(1);
 
     private readonly ReadGaps _probe = new(Encoding.UTF8.GetBytes(services.Type.Options.IdPrefix));
 
-    // One task for all would continue on the thread pool, which the simulator does not control.
+    // A task shared by all waiters would continue on the thread pool, which the simulator does not control.
     private readonly List<TaskCompletionSource<bool>> _waiting = [];
     private bool _isPermitted;
     private TimeSpan _knownUntil = TimeSpan.MinValue;
@@ -49,7 +49,7 @@ internal sealed class ReadPermission(StoringServices services)
         }
         catch (Exception)
         {
-            // The load through the leader reports a failure that lasts.
+            // The load falls back to the leader, which reports the failure if it persists.
         }
 
         lock (_waiting)

@@ -7,15 +7,17 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 internal sealed class ReplicaAccess(StoringServices services, ReplicaViews views, ReadRounds rounds)
 {
     /// <summary>
-    /// A load that is confirmed later needs no round of its own if one has begun within this time, and has
-    /// passed. So a replica that has fallen behind costs conflicts only briefly.
+    /// A load that is confirmed later needs no read round of its own if a successful round started within
+    /// this time. So a lagging replica causes conflicts only briefly.
     /// </summary>
     public static readonly TimeSpan LagMax = TimeSpan.FromSeconds(1);
 
     private readonly ReadPermission _permission = new(services);
     private volatile PassedRound? _lastRound;
 
-    /// <summary>With a reader, it continues where the application's code may run.</summary>
+    /// <summary>
+    /// If it returns a reader, the caller continues on a thread where the application's code may run.
+    /// </summary>
     /// <param name="name">The persistence id.</param>
     /// <param name="mustBeCurrent">False if a write or a lookup will confirm the state.</param>
     /// <returns>Null if the load must ask the leader.</returns>

@@ -8,8 +8,8 @@ using RaftAkka.Persistence.Wire;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Answers the reads of one load from the local replica. Once the replica cannot answer, the leader gets all
-/// further reads, so no read sees an earlier state than the one before it.
+/// Answers the reads of one load from the local replica. Once the replica cannot answer, all further reads go
+/// to the leader, so the reads are monotonic.
 /// </summary>
 internal sealed class ReplicaReader(
     ReplicaViews views, long epoch, JournalClient leader, HistoryStart start, bool isConfirmed)
@@ -19,7 +19,7 @@ internal sealed class ReplicaReader(
     /// <summary>From the same view as the status; null after <see cref="DropNewest"/>.</summary>
     public FoundSnapshot? Newest { get; private set; } = start.Newest;
 
-    /// <summary>Whether a round that began during the load has passed before the first read.</summary>
+    /// <summary>Whether a read round that started during the load succeeded before the first read.</summary>
     public bool IsConfirmed => isConfirmed;
 
     /// <summary>False while all that the load has seen is from one view.</summary>

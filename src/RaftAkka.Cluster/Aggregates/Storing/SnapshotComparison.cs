@@ -9,15 +9,16 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Compares a replayed state with a snapshot that any serializer has written.</summary>
 /// <remarks>
-/// The state first passes through the snapshot's own serializer, so both lack what that never stores. In a
-/// typed value, the names show which members are new. With another format, every difference counts: Akka's
-/// JSON leaves out 0, false and null, so a balance of 0 looks like a member that did not exist yet.
+/// The replayed state first makes a round trip through the snapshot's serializer, so both sides lack the
+/// members that it never stores. In a typed value, the stored names show which members are new. With another
+/// format, every difference counts: Akka's JSON leaves out 0, false and null, so a balance of 0 looks like a
+/// member that did not exist yet.
 /// </remarks>
 internal static class SnapshotComparison
 {
     /// <summary>Throws whatever the serializer throws.</summary>
-    /// <param name="snapshot">Has the bytes.</param>
-    /// <param name="stored">Its state, which has the class of the replayed one.</param>
+    /// <param name="snapshot">The serialized snapshot.</param>
+    /// <param name="stored">The snapshot's state, which has the same class as the replayed state.</param>
     /// <param name="replayed">The state after the events up to the snapshot.</param>
     /// <returns>The first member that differs; null if there is none.</returns>
     public static string? FindDifference(UnreadSnapshot snapshot, object stored, object replayed)
@@ -34,7 +35,8 @@ internal static class SnapshotComparison
         var (storedNames, replayedNames) = (NamesIn(snapshot.Payload), NamesIn(bytes));
         return ValueDiff.AfterAkka(copy, stored, typed.ShapeOf(copy), IsNew)?.PathFrom(type);
 
-        // A member that the replay's bytes do not name either may be stored under any name, so it counts.
+        // If the replay's bytes lack the member's name too, it may be stored under another name, so it is
+        // compared.
         bool IsNew(Slot member)
         {
             string[] names = [member.Name, member.StoredName, member.Json?.Name ?? member.Name];

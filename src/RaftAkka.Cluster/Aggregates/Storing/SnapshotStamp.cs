@@ -12,14 +12,20 @@ internal readonly record struct CodeId(int Bits)
     public static CodeId Of(string description) => new(~SnapshotLabel.Of(description).Hash);
 }
 
-/// <summary>Says what has made a snapshot. It serves at once if both parts equal the release's.</summary>
+/// <summary>
+/// Identifies the state version and the code that produced a snapshot. The snapshot is used without a replay
+/// if both match the running release.
+/// </summary>
 /// <remarks>
 /// The third number of a snapshot has the serializer's id in the lower 32 bits, and the code above them.
-/// Release 0.8.0 has the positive id of its build there, so it takes a code for another build. Release 0.7.0
-/// and entities read only the lower bits, and write 0 above them, or -1 with a negative serializer's id.
+/// Release 0.8.0 has the positive id of its build there, so it treats any code as a different build. Release
+/// 0.7.0 and entities read only the lower bits, and write 0 above them, or -1 with a negative serializer's
+/// id.
 /// </remarks>
 /// <param name="Label">Stands for the state's members and <c>StateVersion</c>.</param>
-/// <param name="Code">None if an earlier release has written it, or if no replay has confirmed it.</param>
+/// <param name="Code">
+/// None if an earlier release wrote the snapshot, or if no replay has confirmed it.
+/// </param>
 internal readonly record struct SnapshotStamp(SnapshotLabel Label, CodeId Code)
 {
     private const int Shift = 32;

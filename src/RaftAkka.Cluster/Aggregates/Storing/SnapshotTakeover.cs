@@ -7,13 +7,14 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Judges an id's newest snapshot if an actor or an import has left it. An actor trusts its snapshots, so
-/// such a one may hold what no event says, such as an opening balance. The journal records the verdict,
-/// because after a change of <c>Apply</c> even a sound snapshot contradicts the replay.
+/// Checks an id's newest snapshot against its events, if an actor or an import wrote the snapshot. An actor
+/// trusts its snapshots, so they may contain data that is in no event, such as an opening balance. The
+/// journal records the verdict, because after a change of <c>Apply</c> even a sound snapshot contradicts the
+/// replay.
 /// </summary>
-/// <param name="services">Those of the aggregate's class.</param>
-/// <param name="history">It has all its events.</param>
-/// <param name="snapshot">It has no label and no verdict.</param>
+/// <param name="services">The services of the aggregate's class.</param>
+/// <param name="history">A history from which no event was deleted.</param>
+/// <param name="snapshot">A snapshot without a label or a verdict.</param>
 internal sealed class SnapshotTakeover(StoringServices services, History history, StoredSnapshot snapshot)
 {
     private const string Choose = $"let the option {nameof(AggregateOptions.OnSnapshotConflict)} return";
@@ -108,7 +109,7 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
             : new Contradiction(member);
     }
 
-    // A later event may have restated what only the snapshot had.
+    // A later event may have overwritten the difference, so compare the two final states as well.
     private async Task<bool> EndAlikeAsync(object stored, object replayed)
     {
         if (Number >= history.Highest) return false;
@@ -141,7 +142,7 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
         }
     }
 
-    // The verdict comes before any answer, because the aggregate's next own snapshot hides this one.
+    // Record the verdict before answering any call, because the aggregate's next snapshot hides this one.
     private async Task<ReplayStart> KeepAsync()
     {
         var start = history.StartAtKept(snapshot);

@@ -13,6 +13,9 @@ internal enum SnapshotVerdict : long
     /// <summary>Each replay begins with this snapshot.</summary>
     Kept = 0x4B455054,
 
-    /// <summary>The events confirm it, the application has chosen them, or it is only a cache.</summary>
+    /// <summary>
+    /// The events confirm the snapshot, the application has chosen the replay, or the snapshot is only a
+    /// cache.
+    /// </summary>
     Superseded = Kept + 1,
 }

@@ -11,17 +11,17 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>Saves snapshots in the background. They are a cache, so a failure only warns.</summary>
-/// <param name="services">Those of the class.</param>
-/// <param name="isShortOfMemory">While it returns true, few saves begin, and no further one waits.</param>
+/// <param name="services">The services of the aggregate's class.</param>
+/// <param name="isShortOfMemory">While it returns true, fewer saves start, and no more are queued.</param>
 internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShortOfMemory)
 {
-    /// <summary>After a deploy, many replays end together. The snapshots of further ones wait.</summary>
+    /// <summary>After a deploy, many replays finish together. Saves beyond this limit are queued.</summary>
     public const int SavesOfLoadsMax = 64;
 
     /// <summary>The limit for writes, and for loads while memory is short.</summary>
     public const int SavesMax = 8;
 
-    /// <summary>A snapshot waits as bytes, so that it keeps no state in memory.</summary>
+    /// <summary>Queued snapshots are already serialized, so that they keep no state object alive.</summary>
     public const int WaitingBytesMax = 4 << 20;
 
     // A busy aggregate passes the interval with each write.
@@ -46,8 +46,10 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
         return Begin(id, state, onEnd: () => Interlocked.Decrement(ref _savesOfWrites));
     }
 
-    /// <summary>An id that is only read gets no other chance, and would replay at each load.</summary>
-    /// <returns>The state, with a new mark if a save has begun. One that must wait may be dropped.</returns>
+    /// <summary>
+    /// Without this save, an id that is only read would never get a snapshot, and would replay at each load.
+    /// </summary>
+    /// <returns>The state, with a new mark if a save has begun. A queued save may be dropped.</returns>
     public CommittedState SaveAfterLoad(string id, CommittedState state)
     {
         if (!IsDue(state) || _isForbidden) return state;
@@ -142,8 +144,8 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
     {
         var (id, number, knownOffset, replaceableFrom, bytes) = snapshot;
 
-        // An export drops labels, and a snapshot at an actor's event would then pass for the actor's.
-        // The read also keeps a state out of the log if its id was erased while it waited.
+        // An export drops labels, and a snapshot at an actor's event would then be mistaken for the actor's
+        // own. The read also keeps a state out of the log if its id was erased while it waited.
         var time = await services.HasAggregateWrittenAsync(id, number, knownOffset).ConfigureAwait(false)
             ? services.Scheduler.Clock.GetUtcNow().UtcDateTime
             : new DateTime((long)SnapshotVerdict.Superseded, DateTimeKind.Utc);
@@ -179,7 +181,8 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
     // Typed values come back exactly, whichever serializer the application has bound to the state.
     private byte[] Encode(CommittedState state)
     {
-        // A state that this code could not replay is not its own, so later loads try the replay again.
+        // If this code could not replay the state, leave out the code hash, so that later loads retry the
+        // replay.
         var isOwn = !state.IsUnconfirmed && !services.InitialState.HasVaried;
         var stamp = isOwn ? services.Stamp : services.Stamp with { Code = CodeId.None };
         var typed = services.Codec.Payloads.TypedValues!;

@@ -18,7 +18,7 @@ internal sealed class StateLoader(StoringServices services)
 {
     private const int UnreplayableMax = 1024;
 
-    // The local replay of these ids has failed. Each further call would otherwise replay twice.
+    // The ids whose local replay has failed. Without this set, each further call would replay twice.
     private readonly ConcurrentDictionary<string, bool> _unreplayable = new(StringComparer.Ordinal);
 
     private AggregateType Type => services.Type;
@@ -61,8 +61,8 @@ internal sealed class StateLoader(StoringServices services)
     }
 
     /// <summary>
-    /// Loads a home's state from the local replica. A failure there proves nothing about the journal's latest
-    /// state, so only <see cref="LoadAsync"/> reports one.
+    /// Loads a state at its home from the local replica. A failure there proves nothing about the journal's
+    /// latest state, so only <see cref="LoadAsync"/> reports failures.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="ticket">As for <see cref="LoadAsync"/>, which may get it afterwards.</param>
@@ -119,7 +119,8 @@ internal sealed class StateLoader(StoringServices services)
         if (found.Header is not { } header)
             return (new(await history.NewInitialStateAsync().ConfigureAwait(false), 0), page.DeletedTo);
 
-        // As in a load, other code's snapshot counts only if the events before it are deleted.
+        // As in a load, a snapshot computed by different code is only used if the events before it are
+        // deleted.
         var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
         var isNeeded = page.DeletedTo > 0;
         if ((isNeeded || snapshot.Stamp == services.Stamp)
@@ -147,10 +148,11 @@ internal sealed class StateLoader(StoringServices services)
         }
     }
 
-    // A server of 0.8.0 does not tell of a snapshot before the first event, which must stay.
+    // A server of 0.8.0 does not report a snapshot before the first event, and such a snapshot must not be
+    // deleted.
     private static SnapshotMark MarkWithoutSnapshot => new(0, ReplaceableFrom: 1, NextSave: default);
 
-    // An actor's snapshot stays, and so does that of another state which stands for deleted events.
+    // Never delete an actor's snapshot, or a snapshot with another label that covers deleted events.
     private SnapshotMark MarkBefore(StoredSnapshot snapshot, bool isNeeded)
     {
         var label = snapshot.Stamp.Label;
@@ -158,8 +160,8 @@ internal sealed class StateLoader(StoringServices services)
         return new SnapshotMark(0, snapshot.SequenceNr + (isReplaceable ? 0 : 1), NextSave: default);
     }
 
-    // Begins at this code's own snapshot, or replays all events. Any other beginning takes a verdict or a
-    // warning, and so returns null.
+    // Starts from this code's own snapshot, or replays all events. Returns null for any other starting point,
+    // because that would need a verdict or a warning.
     private async ValueTask<LoadedState?> TryComputeAsync(
         History history, LoadLimiter.Ticket ticket, long? copyBytesMax)
     {
@@ -197,7 +199,8 @@ internal sealed class StateLoader(StoringServices services)
 
             if (header.Chunks * JournalLimits.ChunkBytesMax > copyBytesMax) return null;
 
-            // Only the leader's load of a home confirms that no event has come under such a snapshot.
+            // The snapshot is ahead of the last event. Only a home's load through the leader can confirm that
+            // no event was stored since.
             if (number > history.Highest && history.Replica is not null) return null;
 
             var snapshot = await history.ReadSnapshotAsync(header, found.LastBytes).ConfigureAwait(false);
@@ -206,10 +209,12 @@ internal sealed class StateLoader(StoringServices services)
                 return (new(snapshot.ReadState(services), number), mark with { SequenceNr = number });
             if (!mayReplay || snapshot.AwaitsVerdict) return null;
 
-            // A snapshot without a hash serves if its replay fails, which only the leader's load may decide.
+            // A snapshot without a code hash is used if its replay fails. Only a load through the leader may
+            // decide that.
             if (!isCopy && snapshot.Stamp == services.Stamp with { Code = CodeId.None }) return null;
 
-            // Code that has saved since this instance's start may still run, and would save again.
+            // Different code saved this snapshot after this instance started. It may still run, and would
+            // replace ours, so this copy saves none.
             if (isCopy && header.Ticks > services.Started.UtcTicks)
                 mark = mark with { NextSave = TimeSpan.MaxValue };
 
@@ -234,7 +239,7 @@ internal sealed class StateLoader(StoringServices services)
         var value = await history.ReplayAsync(start, after, history.Highest).ConfigureAwait(false);
         if (takeover is { IsUndecided: true }) mark = mark with { ReplaceableFrom = long.MaxValue };
 
-        // The load must confirm that no event has come under a snapshot that is ahead of the last one.
+        // If the snapshot is ahead of the last event, the load must confirm that no event was stored since.
         return history.StateOf(value, after > history.Highest ? mark with { SequenceNr = after } : mark);
     }
 
@@ -313,7 +318,8 @@ internal sealed class StateLoader(StoringServices services)
                 await history.ReplayAsync(own.Value, own.Highest, history.Highest).ConfigureAwait(false),
                 own.Snapshot with { ReplaceableFrom = number });
 
-        // A snapshot beyond the last event is usually a rival's new one, so the load must begin again.
+        // A snapshot beyond the last event has usually just been saved by another instance, so the load must
+        // start again.
         if (number > history.Highest) await history.RequireUnchangedAsync(number).ConfigureAwait(false);
 
         var mark = MarkBefore(snapshot, isNeeded: false);
@@ -324,8 +330,8 @@ internal sealed class StateLoader(StoringServices services)
         catch (UnusableHistoryException e)
             when (e.IsOfKeptState || (!e.IsOfConstructor && snapshot.Stamp.Code == CodeId.None))
         {
-            // Without a hash, nothing proves that the snapshot is wrong, and earlier releases have served it.
-            // Without the kept state, it is all that remains of the beginning, as after a deletion.
+            // Fall back to the snapshot. If it has no code hash, nothing proves it wrong, and earlier
+            // releases used it. If the kept state is unreadable, it is all that remains of the early history.
             await services.Scheduler.Switch();
             if (ReadState(history.Id, snapshot, isNeeded: false) is not { } value) throw;
 

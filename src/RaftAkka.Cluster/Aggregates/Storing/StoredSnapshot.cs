@@ -12,7 +12,9 @@ internal sealed record StoredSnapshot(SnapshotHeader Header, ReadOnlyMemory<byte
 
     public SnapshotStamp Stamp => SnapshotStamp.Of(Bytes.Span);
 
-    /// <summary>Whether an actor or an import has left it, and no takeover has judged it yet.</summary>
+    /// <summary>
+    /// Whether an actor or an import wrote this snapshot, and no takeover has checked it yet.
+    /// </summary>
     public bool AwaitsVerdict =>
         Stamp.Label == SnapshotLabel.None && !Enum.IsDefined((SnapshotVerdict)Header.Ticks);
 

@@ -15,7 +15,7 @@ internal sealed record StoringServices(
     /// <summary>The load of a copy also gives up when its events exceed this size.</summary>
     public const int CopyReplayBytesMax = 4 << 20;
 
-    /// <summary>What this release's own snapshots have.</summary>
+    /// <summary>The stamp of the snapshots that this release writes.</summary>
     public SnapshotStamp Stamp => new(Type.Label, Code);
 
     public InitialStateCheck InitialState { get; } = new(Type, Codec.Payloads.TypedValues!, Warnings);
@@ -32,10 +32,14 @@ internal sealed record StoringServices(
     /// <summary>Whether a replay of so many events is cheap enough for a copy, or for a query.</summary>
     public bool IsShort(long events) => events <= ShortHistoryMax;
 
-    /// <summary>Whether an aggregate, and no actor, has written an id's event with a number.</summary>
+    /// <summary>
+    /// Whether an aggregate, rather than an actor, wrote the id's event with the given number.
+    /// </summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="number">The event's number.</param>
-    /// <param name="knownOffset">The read fails if the id was erased since, or the offset lost.</param>
+    /// <param name="knownOffset">
+    /// The read fails if the id was erased after this offset, or if the offset was lost.
+    /// </param>
     public async Task<bool> HasAggregateWrittenAsync(string id, long number, long? knownOffset = null)
     {
         if (number == 0) return false;

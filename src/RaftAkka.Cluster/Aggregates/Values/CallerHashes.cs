@@ -6,8 +6,8 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Values;
 
 /// <summary>
-/// Tells who has used a caller's key, so that its answer goes to nobody else. The journal keeps these hashes
-/// with the key, so their bytes are a format.
+/// Identifies who used an idempotency key, so that its answer is returned to nobody else. The journal keeps
+/// these hashes with the key, so their bytes are a stored format.
 /// </summary>
 /// <param name="User">The hash of the header <c>user</c>; 0 without that header.</param>
 /// <param name="Tenant">The same for <c>tenant</c>.</param>
@@ -18,12 +18,12 @@ internal readonly record struct CallerHashes(long User, long Tenant)
             ? new(HashOf("user"u8, headers, key), HashOf("tenant"u8, headers, key))
             : default;
 
-    /// <summary>A header only counts if both attempts have it.</summary>
+    /// <summary>A header is only compared if both attempts have it.</summary>
     public bool Matches(CallerHashes other) => Match(User, other.User) && Match(Tenant, other.Tenant);
 
     private static bool Match(long one, long other) => one == other || one == 0 || other == 0;
 
-    // With the key in the hash, the journal does not show which keys have the same user.
+    // Hashing the key as well hides which keys in the journal belong to the same user.
     private static long HashOf(ReadOnlySpan<byte> name, byte[] headers, CommandKey key)
     {
         for (var fields = new Unpacker(headers); fields.HasMore;)

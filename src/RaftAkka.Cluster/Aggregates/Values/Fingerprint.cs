@@ -16,9 +16,9 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 /// fingerprints for good, so these bytes are a format.
 /// </summary>
 /// <remarks>
-/// The first hash sees neither the name of a static instance nor the order of an ordered dictionary. A
-/// command with such a part has a second hash that does. Release 0.8.0 compares whole fingerprints, so the
-/// second hash travels behind the request, and is stored in the <see cref="OutcomeTail"/>.
+/// The first hash covers neither the name of a static instance nor the order of an ordered dictionary. A
+/// command with such a part has a second hash that covers it. Release 0.8.0 compares whole fingerprints, so
+/// the second hash is appended to the request, and is stored in the <see cref="OutcomeTail"/>.
 /// </remarks>
 internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond)
 {
@@ -50,7 +50,7 @@ internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond
     public static ReadOnlySpan<byte> SecondHash(byte[] fingerprint) =>
         fingerprint.AsSpan(Math.Min(Bytes, fingerprint.Length));
 
-    /// <summary>The second hash only counts if both have one.</summary>
+    /// <summary>The second hash is only compared if both fingerprints have one.</summary>
     public static bool Match(byte[] one, byte[] other) => one.Length == other.Length
         ? one.SequenceEqual(other)
         : FirstHash(one).Span.SequenceEqual(FirstHash(other).Span);

@@ -27,7 +27,9 @@ internal sealed class InputValues(ExtendedActorSystem system)
     public byte[] ToBinary(object value) => Serialization.WithTransport(
         system, (Serializer, value), static of => of.Serializer.ToBinary(of.value));
 
-    /// <exception cref="InvalidOperationException">A type is no typed value, or replays vary.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// A type is not a typed value, or the replay is not deterministic.
+    /// </exception>
     public void RequireTypesOf(AggregateType type)
     {
         ReplayCheck.Require(type, Serializer.Names.Options.Assemblies);

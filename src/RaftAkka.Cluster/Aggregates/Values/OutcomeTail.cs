@@ -4,10 +4,12 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 
 /// <summary>
 /// What a retry must match besides the first hash of its fingerprint. Release 0.8.0 compares whole
-/// fingerprints, so these bytes are stored behind the outcome, where that release ignores them. From feature
-/// level 7 on, the journal also keeps them behind the fingerprint of a key that outlasts its outcome.
+/// fingerprints, so these bytes are appended to the outcome, where that release ignores them. From feature
+/// level 7 on, the journal also appends them to the fingerprint of a key that outlasts its outcome.
 /// </summary>
-/// <param name="SecondHash">That of the command's <see cref="Fingerprint"/>; empty without one.</param>
+/// <param name="SecondHash">
+/// The second hash of the command's <see cref="Fingerprint"/>; empty if it has none.
+/// </param>
 /// <param name="Caller">Who has sent the command.</param>
 internal readonly record struct OutcomeTail(byte[] SecondHash, CallerHashes Caller)
 {
