@@ -17,7 +17,7 @@ internal sealed class Authenticator : IGuardedMachine, IDisposable
         "raft.etcd.skip-auth is on, so this server's etcd endpoint ignores users. Set root's password, and "
         + "restart the server without that setting.";
 
-    // Calls notice a change at once. This is for idle streams.
+    // Calls notice a change at once. This periodic check is for idle streams.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly EndpointRecords _records;

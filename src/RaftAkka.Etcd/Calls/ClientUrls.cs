@@ -16,7 +16,7 @@ internal sealed class ClientUrls(Backend backend)
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
-    // These serve until the records are written.
+    // The URLs from the servers' status, which are used until the records are written.
     private readonly ConcurrentDictionary<string, string> _reported = [];
     private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HashSet<string> _withoutEndpoint = [];

@@ -8,8 +8,8 @@ namespace RaftAkka.Etcd.Calls;
 
 /// <summary>
 /// The revision to which a restore or a recovery has moved the store. It has no changes, so a watch can begin
-/// there, although the store's history begins after it. A snapshot does not tell such a revision from one
-/// whose changes were dropped. So the endpoints replicate it as a record.
+/// there, although the store's history begins after it. A snapshot cannot distinguish such a revision from
+/// one whose changes were dropped. So the endpoints replicate it as a record.
 /// </summary>
 internal sealed class RevisionJump(Backend backend, LocalGroup server)
 {

@@ -140,7 +140,8 @@ internal static partial class JsonMessages
             : null;
     }
 
-    // etcd ignores the bits of the last letter that belong to no byte, and .NET demands zeros.
+    // etcd ignores the bits of the last Base64 character that belong to no byte, and .NET requires them to be
+    // zero.
     private static string WithoutUnusedBits(string padded)
     {
         const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

@@ -58,7 +58,7 @@ internal sealed class RequestPace(PipeScheduler pool)
                 while (NextFrame() is var (length, type))
                 {
                     // Kestrel skips a request that is reset in the queue. The endpoint could then not drop
-                    // its headers, and the connection would pay for them for good.
+                    // its headers, and they would count against the connection's memory forever.
                     if (type == ResetType && _mayBeQueued)
                     {
                         if (_passed > 0) return PassedPartOf(read);
