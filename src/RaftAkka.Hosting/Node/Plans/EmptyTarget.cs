@@ -4,14 +4,16 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Finds an empty backup target that hides the target of a weaker source, as a variable does that was not
-/// filled in.
+/// Finds an empty backup target that overrides the target of a lower-priority source, such as a variable that
+/// was left empty.
 /// </summary>
 internal static class EmptyTarget
 {
     public const string Key = "backup.target";
 
-    /// <summary>The target of a weaker provider of .NET's configuration, if a section hides one.</summary>
+    /// <summary>
+    /// Reports an empty target in a section that overrides one from a lower-priority configuration provider.
+    /// </summary>
     public static IEnumerable<LostValue> HiddenIn(IConfigurationSection section, ProviderOrder order)
     {
         var key = section.GetSection(nameof(RaftNodeSettings.BackupTarget));

@@ -9,7 +9,8 @@ namespace RaftAkka.Hosting.Plans;
 /// <summary>Loads a HOCON file with its included files, as a source of settings.</summary>
 internal static class HoconFile
 {
-    // For the whole process, like its variables: an application may load a file, and pass on only the result.
+    // The variables that files have substituted. It is process-wide, like the variables, because an
+    // application may load a file and pass on only the result.
     private static readonly ConcurrentDictionary<string, bool> Substituted = new();
 
     /// <summary>Whether any file has read a variable. .NET's name for it may lack a prefix.</summary>

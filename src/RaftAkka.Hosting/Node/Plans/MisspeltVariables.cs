@@ -5,9 +5,10 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Finds variables such as <c>RaftCluster_Servers</c>, which name a section and one of its settings. .NET
-/// only puts a variable into a section if two underscores follow the section's name. The whole rest must be
-/// the setting's name, because other programs set variables such as <c>RAFT_SERVICE_HOST</c>.
+/// Finds misspelled variables such as <c>RaftCluster_Servers</c>, which name a section and one of its
+/// settings. .NET only puts a variable into a section if two underscores follow the section's name. The rest
+/// of the variable must match a setting's name exactly, because other programs set variables such as
+/// <c>RAFT_SERVICE_HOST</c>.
 /// </summary>
 internal static class MisspeltVariables
 {

@@ -45,7 +45,7 @@ internal sealed class SectionCheck(
     }
 
     /// <summary>Checks the sources of a configuration, and returns the warnings.</summary>
-    /// <param name="root">The whole configuration; null if it is not at hand.</param>
+    /// <param name="root">The whole configuration; null if it is not available.</param>
     /// <param name="application">The HOCON of the actor system, which also has the call's options.</param>
     /// <param name="paths">The sections of that HOCON that take the same settings.</param>
     /// <exception cref="RaftConfigurationException">A value is lost; the message names it.</exception>

@@ -27,7 +27,9 @@ internal sealed class SectionValues
     public IEnumerable<string> Warnings(IConfiguration? root) =>
         Lists.Select(list => ShorterList.Warning(list, root)).OfType<string>();
 
-    /// <summary>The values in the whole configuration that miss the section.</summary>
+    /// <summary>
+    /// The values in the whole configuration that were meant for the section, but do not reach it.
+    /// </summary>
     public IEnumerable<LostValue> LostIn(IConfiguration? root) =>
         Origin is var (section, settings) && ProviderOrder.Of(root, section) is { } order
             ? MisspeltVariables.Find(section, settings, root!).Concat(EmptyTarget.HiddenIn(section, order))

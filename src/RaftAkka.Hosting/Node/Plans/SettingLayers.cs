@@ -17,7 +17,7 @@ internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
 
     public IReadOnlyList<string> Warnings => [.. sources.SelectMany(source => source.Warnings)];
 
-    /// <summary>The mistake of each secret whose optional variable is missing, unless TLS is on.</summary>
+    /// <summary>A mistake for each secret whose optional variable is missing, unless TLS is on.</summary>
     public IEnumerable<string> LostSecrets =>
         from section in sources.Select(source => source.Section).OfType<HoconValue>()
         from key in HoconTree.UnsetKeysOf(section).Intersect(SettingKeys.OfSecret)

@@ -3,14 +3,14 @@ using Microsoft.Extensions.Configuration;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Warns of a list that keeps the last items of a weaker source. .NET merges two lists by index, and
-/// applications that replace a single item rely on that.
+/// Warns if a list still has trailing items from a longer list in a lower-priority source. .NET merges two
+/// lists by index, and applications that replace a single item rely on that.
 /// </summary>
 internal static class ShorterList
 {
     /// <summary>The warning about a key with items; null if there is no reason for one.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="root">The whole configuration; null if it is not at hand.</param>
+    /// <param name="root">The whole configuration; null if it is not available.</param>
     public static string? Warning(IConfigurationSection key, IConfiguration? root)
     {
         if (ProviderOrder.Of(root, key) is not { } order) return null;

@@ -32,7 +32,7 @@ internal interface IReminderWork : INodePart
 internal sealed record PendingReminder(Guid Id, DateTimeOffset Time, string Name)
 {
     /// <summary>
-    /// Whether an aggregate says that its handler has failed in the last attempt.
+    /// Whether an aggregate has reported that its handler failed in the last attempt.
     /// </summary>
     public bool HasFailed { get; init; }
 }

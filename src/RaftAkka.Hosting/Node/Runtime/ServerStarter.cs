@@ -25,7 +25,9 @@ internal sealed record ServerStarter(
     /// <summary>False for an embedded server, which no other process can reach.</summary>
     public bool HasPort { get; init; } = true;
 
-    /// <summary>What its ports need, in the words of its way of hosting.</summary>
+    /// <summary>
+    /// The TLS rule for its ports. Its advice names the settings of the hosting API in use.
+    /// </summary>
     public TlsRule Tls { get; init; } = TlsRule.InHocon(Config);
 
     /// <summary>Another group whose server the application starts on the same port.</summary>

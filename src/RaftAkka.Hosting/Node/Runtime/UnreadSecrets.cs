@@ -11,8 +11,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
-/// Refuses a secret, or settings of TLS, in a section of the host's configuration that no call reads. To
-/// apply them instead would cut this instance off from running ones that have ignored them.
+/// Refuses a secret, or settings of TLS, in a section of the host's configuration that no call reads.
+/// Applying them instead would cut this instance off from running instances that have ignored them.
 /// </summary>
 internal static class UnreadSecrets
 {
@@ -20,7 +20,9 @@ internal static class UnreadSecrets
 
     private static readonly string[] Sections = [OfCluster, "Raft"];
 
-    /// <summary>Checks both sections of the manual, unless the application has other calls.</summary>
+    /// <summary>
+    /// Checks the sections <c>RaftCluster</c> and <c>Raft</c>, unless another hosting call might read them.
+    /// </summary>
     /// <param name="services">The application's services; null if it has none.</param>
     /// <param name="own">The section that this call has read; null if there is none.</param>
     /// <param name="config">The HOCON with which its group starts.</param>
@@ -54,7 +56,9 @@ internal static class UnreadSecrets
             ? ApplicationSystem.ServicesOf(system)
             : null;
 
-    /// <summary>The path of a section's setting that a group would lack; null if there is none.</summary>
+    /// <summary>
+    /// The path of a setting in the section that the group would not get; null if there is none.
+    /// </summary>
     /// <remarks>The application may pass a value on by itself, and may have a secret of its own.</remarks>
     public static string? MissingFrom(Config config, IConfigurationSection section)
     {

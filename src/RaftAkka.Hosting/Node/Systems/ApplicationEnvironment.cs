@@ -29,7 +29,7 @@ internal static class ApplicationEnvironment
     public static bool IsDeployed(object application) =>
         !IsDevelopment(application) && !(application is ActorSystem system && HasTestKit(system));
 
-    // The list also has the extensions that have yet to start.
+    // Checks the configured list, because it also contains extensions that have not started yet.
     private static bool HasTestKit(ActorSystem system) => system.Settings.Config
         .GetStringList("akka.extensions", [])
         .Any(name => name.StartsWith("RaftAkka.TestKit.", StringComparison.Ordinal));

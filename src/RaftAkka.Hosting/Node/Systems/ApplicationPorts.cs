@@ -9,7 +9,9 @@ namespace RaftAkka.Hosting.Systems;
 /// <summary>Compares a Raft group's port with that of the application's actor system.</summary>
 internal static class ApplicationPorts
 {
-    /// <summary>Keeps the certificates that Raft's port limits out of Akka.Remote's port.</summary>
+    /// <summary>
+    /// Makes Akka.Remote's port refuse certificates that have only limited rights at Raft's port.
+    /// </summary>
     /// <param name="application">The application's actor system.</param>
     /// <param name="ofRaft">The group's HOCON.</param>
     public static void Watch(ActorSystem application, Config ofRaft)

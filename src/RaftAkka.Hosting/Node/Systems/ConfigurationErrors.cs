@@ -8,10 +8,10 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting.Systems;
 
-/// <summary>Tells the failures of a start that an operator can correct from those of a bug.</summary>
+/// <summary>Distinguishes startup failures that an operator can fix from bugs.</summary>
 internal static class ConfigurationErrors
 {
-    // The binder has no exception type of its own.
+    // The binder has no exception type of its own, so its failures are recognized by their source assembly.
     private static readonly string? Binder = typeof(ConfigurationBinder).Assembly.GetName().Name;
 
     /// <summary>The message for the operator; null unless a setting has caused the failure.</summary>

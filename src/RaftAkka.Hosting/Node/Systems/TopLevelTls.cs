@@ -17,7 +17,9 @@ internal static class TopLevelTls
     /// <param name="application">The application's actor system.</param>
     /// <param name="ofGroup">The group's HOCON.</param>
     /// <param name="path">The section in which the user writes that.</param>
-    /// <exception cref="RaftConfigurationException">A setting at the top level misses the group.</exception>
+    /// <exception cref="RaftConfigurationException">
+    /// A setting at the top level does not apply to the group.
+    /// </exception>
     public static void Check(ActorSystem application, Config ofGroup, string path)
     {
         if (MistakeOf(application, ofGroup, path) is { } mistake)
@@ -34,7 +36,7 @@ internal static class TopLevelTls
         var isUsed = RemotingPorts.HasOwnTransport(application);
         var setting = top.HasSecret ? "secret" : "tls";
 
-        // RequireTls = false is no way out, because it may be older than the attempt to turn TLS on.
+        // RequireTls = false does not suppress this error, because it may predate the attempt to turn TLS on.
         if (TlsSettings.From(ofGroup) is not { } group)
             return isUsed || TlsSettings.IsTurnedOff(ofGroup)
                 ? null
@@ -42,7 +44,7 @@ internal static class TopLevelTls
                     + $"it to {path}.{setting}. If it is meant for something else, set "
                     + $"{path}.tls.enabled = off.";
 
-        // A revoked certificate needs only one port that still accepts it.
+        // One port that still accepts a revoked certificate is enough to defeat the revocation.
         if (!top.Authorities.Intersect(group.Authorities).Any()) return null;
         return (top.Revoked.Count, group.Revoked.Count) switch
         {
