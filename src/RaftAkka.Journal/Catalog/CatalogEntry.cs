@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Catalog;
 
-/// <summary>One fact about the application. No command reads its value.</summary>
+/// <summary>One fact about the application. No command interprets its value.</summary>
 /// <param name="Name">Its kind, a slash, and its subject.</param>
 /// <param name="Value">JSON.</param>
 internal sealed record CatalogEntry(string Name, ReadOnlyMemory<byte> Value)
@@ -28,8 +28,8 @@ internal sealed record CatalogEntry(string Name, ReadOnlyMemory<byte> Value)
         return fields.ToArray();
     }
 
-    /// <summary>The entries refer to the bytes.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no entries.</exception>
+    /// <summary>The returned entries point into the buffer; they do not copy it.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not valid entries.</exception>
     public static List<CatalogEntry> ReadAll(ReadOnlyMemory<byte> bytes)
     {
         var all = new List<CatalogEntry>();

@@ -75,7 +75,9 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
         return Done.Instance;
     }
 
-    /// <summary>Call it at the end of an import, whose events no instance has listed.</summary>
+    /// <summary>
+    /// Call it at the end of an import, because no instance has listed the classes of imported events.
+    /// </summary>
     public void OnImported()
     {
         if (counters.HasCatalog && FindHead(state) is { } head)

@@ -24,7 +24,7 @@ internal sealed record ImportReminders(ReadOnlyMemory<byte> Edits) : JournalComm
 /// <summary>Stores the pairs that <see cref="ExportProjections"/> has read.</summary>
 internal sealed record ImportProjections(PairPage Pairs) : JournalCommand
 {
-    /// <summary>Whether the pairs may have what only feature level 7 stores.</summary>
+    /// <summary>Whether the pairs may contain data that needs feature level 7.</summary>
     public bool NeedsCatalog { get; init; }
 }
 

@@ -82,8 +82,8 @@ internal sealed class KeyCopies(IStateWriter state, Counters counters, IdTable i
         return id.Record.Number;
     }
 
-    // The import has taken the numbers below an id's first event for deleted ones. But an aggregate begins
-    // after its erased events, or after a gap.
+    // The import has treated the numbers below an id's first event as deleted. But an aggregate's numbers
+    // start after its erased events, or after a gap, so undo that.
     private void UndeleteSkipped(byte[] name, KnownId id)
     {
         var before = id.Record.DeletedTo;

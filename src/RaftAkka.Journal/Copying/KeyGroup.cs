@@ -13,7 +13,9 @@ internal sealed record CopiedKey(string Text, KeyRecord Record, byte[] Outcome);
 /// <summary>An aggregate's revision and some of its callers' keys, in a copy.</summary>
 internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
 {
-    /// <summary>Whether it has some of the <see cref="ErasedKeys"/>, and belongs to no aggregate.</summary>
+    /// <summary>
+    /// Whether this group holds hashes from the <see cref="ErasedKeys"/> instead of an aggregate's keys.
+    /// </summary>
     public bool HasHashes => Revision == 0;
 
     public static KeyGroup OfHashes(List<CopiedKey> hashes) => new(Id: [], Revision: 0, hashes);

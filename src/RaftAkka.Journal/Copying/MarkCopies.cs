@@ -5,7 +5,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>Reads a page of <see cref="EraseMark"/>s, after the hash of an id. The last is empty.</summary>
+/// <summary>
+/// Reads a page of <see cref="EraseMark"/>s, after the hash of an id. The last page is empty.
+/// </summary>
 internal sealed record ExportMarks(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
 
 /// <summary>Stores the pairs that <see cref="ExportMarks"/> has read.</summary>
@@ -23,7 +25,7 @@ internal static class MarkCopies
         return new PairPage(items.WrittenMemory);
     }
 
-    /// <exception cref="InvalidDataException">A pair is no mark.</exception>
+    /// <exception cref="InvalidDataException">A pair is not a valid mark.</exception>
     public static void Check(PairPage page)
     {
         foreach (var (hash, value) in page.ReadPairs())
@@ -34,7 +36,7 @@ internal static class MarkCopies
 
     public static JournalReply Import(ImportMarks import, IStateWriter state, IdTable ids, long lastOffset)
     {
-        // A mark beyond the end would outdate every writer of its id.
+        // A mark beyond the journal's last offset would make every writer of its id look outdated.
         var pairs = import.Pairs.ReadPairs();
         if (pairs.Exists(pair => EraseMark.Decode(pair.Value).Offset > lastOffset)) return new NotImporting();
 

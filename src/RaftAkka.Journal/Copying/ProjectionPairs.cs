@@ -11,7 +11,9 @@ namespace RaftAkka.Persistence.Copying;
 internal static class ProjectionPairs
 {
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
-    /// <remarks>An erased event has an empty value, for <see cref="RefuseErased"/>.</remarks>
+    /// <remarks>
+    /// An erased event is returned with an empty value, which <see cref="RefuseErased"/> detects.
+    /// </remarks>
     public static PairPage Read(ExportProjections query, IStateReader view, Packer items)
     {
         var after = query.After.Span;
@@ -38,7 +40,7 @@ internal static class ProjectionPairs
             + $"export again. If it is gone for good, run 'raftakka-journal projections remove {name}'.");
     }
 
-    /// <summary>Servers below feature level 7 take no such page.</summary>
+    /// <summary>Whether the page needs feature level 7. Servers below that level reject it.</summary>
     public static bool NeedsCatalog(PairPage page) => page.ReadPairs().Exists(pair => NeedsCatalog(pair.Key));
 
     public static bool NeedsCatalog(byte[] key) =>

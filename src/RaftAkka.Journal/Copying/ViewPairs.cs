@@ -7,8 +7,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Copying;
 
 /// <summary>
-/// The state of views in a copy: their holds, skips and kept events, and the places of their files, which a
-/// purge must know. The target's holds get another token, so every file is built again, and needs no notices.
+/// The state of views in a copy: their holds, skips and kept events, and the locations of their files, which
+/// a purge must know. The target's holds get a new token, so every file is rebuilt, and needs no notices.
 /// </summary>
 internal sealed class ViewPairs(
     IStateWriter state, Counters counters, ImportLock closed, HoldTable holds, KeptEvents kept)
@@ -35,7 +35,7 @@ internal sealed class ViewPairs(
             if (!IsValid(key, value)) throw new InvalidDataException("a key is not of a view");
     }
 
-    /// <summary>Servers below feature level 7 take no such page.</summary>
+    /// <summary>Whether the page has skips. Servers below feature level 7 reject such a page.</summary>
     public static bool HasSkips(PairPage page) => page.ReadPairs().Exists(pair => IsSkip(pair.Key));
 
     public JournalReply Import(ImportViews import)

@@ -14,8 +14,8 @@ namespace RaftAkka.Persistence.Decisions;
 /// J expiry number key as A, for a generated key
 /// y number            how far the keys of an erased id are hashed (UnhashedKeys)
 /// </code>
-/// Outcomes lie in the order of their expiry, so compactions move only the small records of keys. The
-/// number 0 has the hashes of the keys of erased ids (ErasedKeys).
+/// Outcomes are sorted by expiry, so compactions move only the small records of keys. The id number 0 holds
+/// the hashes of the keys of erased ids (ErasedKeys).
 /// </remarks>
 internal static class DecisionKeys
 {

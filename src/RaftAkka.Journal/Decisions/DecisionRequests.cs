@@ -25,7 +25,7 @@ internal record StoreDecisions(
 
     public bool NeedsLevelOfCatalog => Floor > 0 || HasLanes;
 
-    /// <summary>The number before its first event.</summary>
+    /// <summary>The sequence number that precedes this write's first event.</summary>
     public long Follows => Math.Max(Highest, Floor);
 }
 
@@ -43,8 +43,9 @@ internal sealed record StoreDecisionsWithHeaders : StoreDecisions
 }
 
 /// <summary>
-/// A write that only the copies of its headers make larger than <see cref="JournalLimits.WriteBytesMax"/>.
-/// Servers apply it as any other, but it travels as <see cref="RepeatedHeaders"/>, at feature level 7.
+/// A write that exceeds <see cref="JournalLimits.WriteBytesMax"/> only because of the copies of its headers.
+/// Servers apply it like any other write, but it is encoded as <see cref="RepeatedHeaders"/>, which needs
+/// feature level 7.
 /// </summary>
 internal sealed record StoreLargeDecision : StoreDecisions
 {
@@ -59,7 +60,7 @@ internal sealed record StoreLargeDecision : StoreDecisions
 internal sealed record AdoptHeaders : JournalCommand;
 
 /// <summary>
-/// Asks whether the state has feature level 6, which the first use of headers brings. An instance of 0.8.0
+/// Asks whether the state has feature level 6, which the first use of headers adopts. An instance of 0.8.0
 /// with headers needs the answer to become ready.
 /// </summary>
 internal sealed record ReadUseOfHeaders : JournalQuery<bool>;
@@ -75,7 +76,7 @@ internal sealed record ReadOutcomes(ReadOnlyMemory<byte> Id, IReadOnlyList<Comma
 }
 
 /// <summary>The answer to <see cref="ReadOutcomes"/>.</summary>
-/// <param name="Revision">The id's number of decisions, with those before its erases.</param>
+/// <param name="Revision">The id's number of decisions, including those before any erase.</param>
 /// <param name="Highest">Its highest sequence number.</param>
 /// <param name="ExpiredThrough">Generated keys that expire up to this time are rejected.</param>
 /// <param name="Keys">The first keys of the query, as many as fit; null for an unused one.</param>
@@ -83,7 +84,9 @@ internal sealed record ReadOutcomes(ReadOnlyMemory<byte> Id, IReadOnlyList<Comma
 internal sealed record DecisionStatus(
     long Revision, long Highest, long ExpiredThrough, IReadOnlyList<UsedKey?> Keys, Gaps Gaps)
 {
-    /// <summary>Whether the id has a snapshot, but no event. Only a query without keys learns it.</summary>
+    /// <summary>
+    /// Whether the id has a snapshot, but no event. It is only set for a query without keys.
+    /// </summary>
     public bool HasOnlySnapshots { get; init; }
 
     public Numbering Numbering { get; init; } = Numbering.Plain;

@@ -7,8 +7,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>
-/// Keeps hashes of the keys of erased ids, so that no command runs a second time. They are stored as the keys
-/// of the number <see cref="Owner"/>, which no id has, and so expire as all keys do. A hash has no
+/// Keeps hashes of the idempotency keys of erased ids, so that no command runs a second time. They are stored
+/// under the id number <see cref="Owner"/>, which no id has, and so expire like all other keys. A hash has no
 /// fingerprint, and its outcome only says whether the command was refused.
 /// </summary>
 internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
@@ -22,7 +22,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
 
     private readonly List<UnhashedKeys> _unhashed = UnhashedKeys.ReadAll(state);
 
-    /// <summary>What the state has about a hash.</summary>
+    /// <summary>The record that the state stores for a hash.</summary>
     public static KeyRecord RecordOf(long expiry) => new(expiry, IsPermanent: false, Fingerprint: []);
 
     /// <summary>Adds the keys that were used before an erase to the answer of a query.</summary>
@@ -36,7 +36,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         return status with { Keys = [.. keys] };
     }
 
-    /// <summary>All hashes, also of the keys that an unfinished erase has yet to hash.</summary>
+    /// <summary>All hashes, including those of keys that an unfinished erase has not hashed yet.</summary>
     public static IEnumerable<KeyHash> ReadAll(IStateReader view)
     {
         var clocks = ExpiryClocks.Read(view);
@@ -61,7 +61,9 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         (id?.ErasedAt ?? EraseMarks.OffsetOf(state, name)) > 0
         && Find(state, name, key, outcomes.Clocks, _unhashed) is not null;
 
-    /// <summary>Call it in the step that removes an id. It hashes the keys of a small one at once.</summary>
+    /// <summary>
+    /// Call it in the step that removes an id. If the id has few keys, it hashes them all at once.
+    /// </summary>
     public void Begin(ReadOnlySpan<byte> name, KnownId id)
     {
         var (owner, retention) = (id.Record.Number, outcomes.HeadOf(id).Retention);
@@ -69,8 +71,8 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         Keep(HashSome(new UnhashedKeys(owner, HashOf(name), until, From: DecisionKeys.Key(owner))));
     }
 
-    /// <summary>Hashes some more keys of an erased number.</summary>
-    /// <returns>Whether all have their hashes, so that the erase may delete them and the events.</returns>
+    /// <summary>Hashes the next batch of an erased id's keys.</summary>
+    /// <returns>Whether all keys are hashed, so that the erase may delete them and the events.</returns>
     public bool TryFinish(long owner)
     {
         if (_unhashed.Find(keys => keys.Owner == owner) is not { } keys) return true;
@@ -159,7 +161,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
         return true;
     }
 
-    // Returns the rest, if any.
+    // Returns the progress if keys remain; null if all are hashed.
     private UnhashedKeys? HashSome(UnhashedKeys keys)
     {
         var count = 0;

@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>What <see cref="ErasedKeys"/> keeps of one key.</summary>
 /// <param name="Name">The hash of the id and the key.</param>
-/// <param name="Expiry">When it ends, by the <see cref="ExpiryClocks"/>.</param>
+/// <param name="Expiry">When the hash expires, by the <see cref="ExpiryClocks"/>.</param>
 /// <param name="IsRefused">Whether its command was refused.</param>
 internal sealed record KeyHash(byte[] Name, long Expiry, bool IsRefused)
 {

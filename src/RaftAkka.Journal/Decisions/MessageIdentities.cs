@@ -9,9 +9,9 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>
-/// Gives the messages and reminders of a decision their <see cref="StoredReminder.Identity"/>, from feature
-/// level 7 on. It hashes no time, offset or revision, so a decision that is made again after a restore sends
-/// the same ones. Other services store them, so the hashed bytes are a format.
+/// Assigns to a decision's messages and reminders their <see cref="StoredReminder.Identity"/>, from feature
+/// level 7 on. The hash covers no time, offset or revision, so a decision that is made again after a restore
+/// produces the same identities. Other services store them, so the hashed bytes must never change.
 /// </summary>
 /// <remarks>
 /// The hashes are unique, because between two erases of an id, each cause has only one decision that sends
@@ -39,7 +39,7 @@ internal sealed class MessageIdentities(IStateReader state, Counters counters)
         Assign(Write(fields.Bytes(sender).Number(EraseMarks.Find(state, sender).Erases), cause), edits);
     }
 
-    /// <param name="fields">Has the sender and the cause.</param>
+    /// <param name="fields">Already contains the sender and the cause.</param>
     /// <param name="edits">All edits of that cause.</param>
     public static void Assign(Packer fields, List<ReminderEdit> edits)
     {
@@ -78,7 +78,8 @@ internal sealed class MessageIdentities(IStateReader state, Counters counters)
 
     private Packer Write(Packer fields, DecisionCause cause)
     {
-        // A restore frees a key, and the fingerprint tells another command with that key from a retry.
+        // A restore can free a key. The fingerprint distinguishes a retry from a different command with that
+        // key.
         if (cause is DecidedCommand(var key, var fingerprint, _))
             return fields.Number((long)(key.Expiry is null ? Cause.KeyOfCaller : Cause.GeneratedKey))
                 .Text(key.Text).Bytes(fingerprint.Span);

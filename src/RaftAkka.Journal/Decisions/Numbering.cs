@@ -5,36 +5,42 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>Numbers that an aggregate skips, because erased or lost events may have had them.</summary>
-/// <param name="After">The number before the first of them.</param>
-/// <param name="Through">The last of them.</param>
+/// <param name="After">The number just before the skipped range.</param>
+/// <param name="Through">The last skipped number.</param>
 internal readonly record struct SkippedNumbers(long After, long Through)
 {
     public bool Contains(long number) => number > After && number <= Through;
 }
 
 /// <summary>
-/// How an aggregate numbers its events, so that a version never means two states. Its next event follows its
-/// last one, its last one before an erase, and the offset at which the journal resumed after its last loss.
+/// How an aggregate numbers its events, so that a version never means two states. The next event's number
+/// exceeds three values: the last event's number, the last number before an erase, and the offset at which
+/// the journal resumed after its last data loss.
 /// </summary>
 /// <remarks>
-/// Each event takes an offset, so no number that follows this rule exceeds its event's offset. A loss resumes
-/// above all lost offsets, and so above all lost numbers of every id. That also keeps versions below 2^53.
+/// Each event takes an offset, so no number that follows this rule exceeds its event's offset. After a loss,
+/// the journal resumes above all lost offsets, and so above all lost numbers of every id. That also keeps
+/// versions below 2^53.
 /// </remarks>
 /// <param name="Erases">How often the id was erased.</param>
-/// <param name="Skipped">In ascending order. The last range may lie behind the last event.</param>
+/// <param name="Skipped">In ascending order. The last range may come after the last event.</param>
 internal sealed record Numbering(long Erases, IReadOnlyList<SkippedNumbers> Skipped)
 {
-    /// <summary>That of an id without an erase or a loss, and of every id before feature level 7.</summary>
+    /// <summary>
+    /// The numbering of an id without an erase or a loss, and of every id before feature level 7.
+    /// </summary>
     public static readonly Numbering Plain = new(Erases: 0, []);
 
-    /// <summary>A new event must exceed this number, as well as that of the last event.</summary>
+    /// <summary>A new event's number must exceed both this number and the last event's.</summary>
     public long Floor => Skipped is [.., var last] ? last.Through : 0;
 
     /// <summary>The <see cref="Floor"/> as a write checks it, which needs no scan.</summary>
     public static long FloorOf(EraseMark mark, Gaps gaps) =>
         Math.Max(mark.SequenceNr, gaps.All is [.., var last] ? last.Resumed : 0);
 
-    /// <summary>Finds the skipped numbers in the id's index, so a loss visits no id.</summary>
+    /// <summary>
+    /// Derives the skipped numbers from the id's index, so that a loss does not have to update every id.
+    /// </summary>
     public static Numbering Read(IStateReader view, IdRecord? id, EraseMark mark, Gaps gaps)
     {
         if (FloorOf(mark, gaps) == 0) return mark.Erases == 0 ? Plain : new(mark.Erases, []);
@@ -61,7 +67,7 @@ internal sealed record Numbering(long Erases, IReadOnlyList<SkippedNumbers> Skip
         return count;
     }
 
-    /// <summary>The number of the last of so many first events.</summary>
+    /// <summary>The sequence number of the nth event.</summary>
     public long NumberOf(long count) => Skipped.Aggregate(
         count, (number, range) => number > range.After ? number + (range.Through - range.After) : number);
 }

@@ -3,12 +3,13 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>
-/// The frozen bytes of a decision that has its headers only once: the headers, and then the parts between
-/// their copies, each after its length. So servers need not know where events and messages keep headers.
+/// A compact, frozen encoding of a decision that contains its headers only once: first the headers, and then
+/// the length-prefixed parts between their copies. So servers need not know where events and messages keep
+/// headers.
 /// </summary>
 internal static class RepeatedHeaders
 {
-    /// <summary>The limit of the short form. Each part adds its length to the decision's own bytes.</summary>
+    /// <summary>The size limit of the packed form, in which each part has a length prefix.</summary>
     public const int PackedBytesMax = JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax;
 
     public static byte[] Pack(ReadOnlySpan<byte> decision, ReadOnlySpan<byte> headers)
@@ -19,7 +20,9 @@ internal static class RepeatedHeaders
         return fields.ToArray();
     }
 
-    /// <exception cref="InvalidDataException">They are damaged, or the decision is too large.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The bytes are damaged, or the decision is too large.
+    /// </exception>
     public static (byte[] Decision, byte[] Headers) Unpack(ReadOnlySpan<byte> packed)
     {
         var fields = new Unpacker(packed);

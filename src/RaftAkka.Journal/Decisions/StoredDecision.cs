@@ -14,8 +14,9 @@ internal sealed record DecidedCommand(
     CommandKey Key, ReadOnlyMemory<byte> Fingerprint, ReadOnlyMemory<byte> Outcome) : DecisionCause
 {
     /// <summary>
-    /// Its fingerprint, with the further hashes that clients put behind an outcome's kind and two fields.
-    /// Release 0.8.0 would take those for another command's, so only feature level 7 may store this.
+    /// The fingerprint, plus the extra hashes that clients append after an outcome's kind and two fields.
+    /// Release 0.8.0 would mistake the result for a different command's fingerprint, so only feature level 7
+    /// may store this.
     /// </summary>
     public byte[] WholeFingerprint()
     {

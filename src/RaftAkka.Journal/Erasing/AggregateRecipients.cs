@@ -8,7 +8,7 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>
-/// Answers <see cref="FindRecipients"/> from the catalog's entries of aggregates. The servers do that,
+/// Answers <see cref="FindRecipients"/> from the catalog's entries of aggregates. The servers do this lookup,
 /// because a role that is limited to some ids may not read the catalog.
 /// </summary>
 internal static class AggregateRecipients
@@ -23,7 +23,7 @@ internal static class AggregateRecipients
                 && id.StartsWith(names.Prefix, StringComparison.Ordinal))
             .GroupBy(names => names.Prefix.Length).MaxBy(alike => alike.Key);
 
-        // A limited role need not cover an earlier region that is out of use.
+        // Leave out former regions with an empty queue, so that a limited role needs no permission for them.
         var used = owners?.Where((names, at) =>
             at == 0 || ReminderTable.FindQueue(view, $"{names.Region}/") is { Count: > 0 });
         return [.. used?.Select(names => $"{names.Region}/{id[names.Prefix.Length..]}") ?? []];

@@ -15,14 +15,17 @@ internal sealed record EraseId(ReadOnlyMemory<byte> Id) : JournalCommand
 {
     public override ReadOnlyMemory<byte> Scope => Id;
 
-    /// <summary>It names no recipients, because the sender of this command cancels their reminders.</summary>
+    /// <summary>
+    /// The result names no recipients, because the sender of this command cancels their reminders.
+    /// </summary>
     public EraseWithRecipients ToErase() => new(Id, Recipients: []);
 }
 
 /// <summary>
-/// As <see cref="EraseId"/>, but the id's sent messages survive, and the reminders to its recipients go.
-/// While a message to those is pending, the reply is <see cref="MessagePending"/>. If the id is erased and
-/// has had no event since, no message stops the command, and it drops none.
+/// As <see cref="EraseId"/>, but the messages that the id has sent survive, and the reminders to its
+/// recipients are removed. While a message to one of the recipients is pending, the reply is
+/// <see cref="MessagePending"/>. If the id is already erased and has had no event since, pending messages
+/// neither block the command nor are dropped.
 /// </summary>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Recipients">The names under which the id gets messages and reminders.</param>
@@ -34,15 +37,18 @@ internal sealed record EraseWithRecipients(ReadOnlyMemory<byte> Id, IReadOnlyLis
     /// <summary>Whether it drops the pending messages to the recipients, and is never refused.</summary>
     public bool DropsMessages { get; init; }
 
-    /// <summary>Whether an aggregate has the id, even if only an actor has written it so far.</summary>
+    /// <summary>
+    /// Whether the id belongs to an aggregate, even if only an actor has written to it so far.
+    /// </summary>
     public bool IsAggregate { get; init; }
 
     public override ReadOnlyMemory<byte> Scope => Id;
 }
 
 /// <summary>
-/// Stores decisions, and erases their aggregate in the same step. Pending messages to it neither stop the
-/// erase nor go. The replies are those of any write, so <see cref="ContinueErasing"/> must follow.
+/// Stores decisions, and erases their aggregate in the same step. Pending messages to the aggregate do not
+/// block the erase, and are not dropped. The reply is that of an ordinary write, so
+/// <see cref="ContinueErasing"/> must follow.
 /// </summary>
 internal sealed record StoreAndErase : StoreDecisions
 {
@@ -60,8 +66,8 @@ internal sealed record StoreAndErase : StoreDecisions
 }
 
 /// <summary>
-/// Asks for the recipients that the catalog gives to an id. An id of no aggregate has none. The answer is
-/// null before feature level 7.
+/// Asks which recipient names the catalog maps to an id. The list is empty unless the id belongs to an
+/// aggregate. The answer is null before feature level 7.
 /// </summary>
 internal sealed record FindRecipients(ReadOnlyMemory<byte> Id) : JournalQuery<List<string>?>
 {
@@ -104,7 +110,7 @@ internal sealed record ContinueErasing(ReadOnlyMemory<byte> PermittedId) : Journ
 /// <param name="Dropped">The number of messages to the id that it has dropped.</param>
 internal sealed record EraseContinues(bool HasRemovedId, long Dropped = 0) : JournalReply
 {
-    /// <summary>The count ends here.</summary>
+    /// <summary>The count of dropped messages is capped at this number.</summary>
     public const int DroppedMax = 1000;
 }
 

@@ -54,8 +54,8 @@ internal sealed class Erasures(
     }
 
     /// <summary>
-    /// Erases an id even if messages to it are pending, and keeps those. A handler's erase of its own id does
-    /// this, and so does a restore that repeats an erase.
+    /// Erases an id even if messages to it are pending, and keeps those messages. A handler's erase of its
+    /// own id does this, and so does a restore that repeats an erase.
     /// </summary>
     public Done EraseUnconditionally(EraseWithRecipients erase)
     {
@@ -81,9 +81,9 @@ internal sealed class Erasures(
             : EraseMarks.OffsetOf(state, command.Id.Span));
 
     /// <summary>
-    /// Whether a write follows, or a snapshot has, events that an erase may have removed. This also stops
-    /// senders without a known offset. The erase of an id without events does not count, because that id's
-    /// events may be in another journal, and its later snapshots are then valid.
+    /// Whether a write or a snapshot builds on events that an erase may have removed. This also stops senders
+    /// without a known offset. The erase of an id without events does not count, because that id's events may
+    /// be in another journal, and its later snapshots are then valid.
     /// </summary>
     public bool HasErased(ReadOnlySpan<byte> id, long sequenceNr) =>
         sequenceNr > (ids.Find(id)?.Highest ?? 0)

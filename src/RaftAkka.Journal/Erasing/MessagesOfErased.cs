@@ -6,7 +6,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Erasing;
 
-/// <summary>Finds the pending messages that keep an erased id, and perhaps its data, in the state.</summary>
+/// <summary>
+/// Finds the pending messages that still hold an erased id, and perhaps its data, in the state.
+/// </summary>
 internal static class MessagesOfErased
 {
     private const int PayloadBytesMax = 4 * 1024 * 1024;
@@ -37,7 +39,7 @@ internal static class MessagesOfErased
         return new MessagePage(found, Next: []);
     }
 
-    // An id that is used again continues its revisions, so its new messages sort behind the older ones.
+    // A reused id continues its revisions, so its new messages sort after those from before the erase.
     private static bool IsFromErased(string key, IStateReader view) =>
         MessageKeys.SenderOf(key) is { } sender
         && EraseMarks.Find(view, Encoding.UTF8.GetBytes(sender)) is { Erases: > 0 } mark

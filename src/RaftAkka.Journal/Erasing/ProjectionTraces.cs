@@ -23,8 +23,8 @@ internal sealed class ProjectionTraces(IStateWriter state, Counters counters, Pr
     }
 
     /// <summary>
-    /// Below feature level 7, no notice follows the erased events that a worker has read already. Without
-    /// its claim, it stores nothing of them.
+    /// Ends the workers' claims, so that they store no effects of erased events that they have already read.
+    /// Below feature level 7, no erase notice follows those events.
     /// </summary>
     /// <param name="projections">The projections that had yet to handle the events.</param>
     /// <param name="id">The id of the events.</param>

@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>The erases that no complete purge has followed.</summary>
-/// <param name="Revision">It grows with each erase. It is 0 if the journal cannot store this yet.</param>
+/// <param name="Revision">Increases with each erase. It is 0 if the journal cannot store it yet.</param>
 /// <param name="Since">The leader's time at the oldest of them, in ticks; 0 if there is none.</param>
 internal sealed record Unpurged(long Revision, long Since)
 {
@@ -21,12 +21,12 @@ internal sealed record Unpurged(long Revision, long Since)
     }
 }
 
-/// <summary>Reads what a purge that begins now will cover.</summary>
+/// <summary>Reads the erases that a purge would cover if it started now.</summary>
 internal sealed record ReadUnpurged : JournalQuery<Unpurged>;
 
 /// <summary>Records a complete purge. A duplicate changes nothing.</summary>
 /// <param name="Revision">The <see cref="Unpurged.Revision"/> at its start.</param>
-/// <param name="Began">The time of its start, in ticks. The erases that it has missed are younger.</param>
+/// <param name="Began">The purge's start time, in ticks. Any erase that it has missed is more recent.</param>
 internal sealed record EndPurge(long Revision, long Began) : JournalCommand;
 
 /// <summary>Lists some pending messages from and to erased ids, without their payloads.</summary>

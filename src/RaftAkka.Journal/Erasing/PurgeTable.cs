@@ -5,8 +5,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>
-/// Remembers since when erased data waits for a purge. Below feature level 7, the state has no key for that.
-/// The table then only knows, in memory, that something was erased.
+/// Records how long erased data has been waiting for a purge. Below feature level 7, the state has no key for
+/// that. The table then only knows, in memory, that something was erased.
 /// </summary>
 internal sealed class PurgeTable
 {
@@ -23,17 +23,19 @@ internal sealed class PurgeTable
         else if (!_wasAdopted && HasEverErased()) _waiting = new Unpurged(Revision: 0, Since: 0);
     }
 
-    /// <summary>Null if nothing waits. Each erase makes another instance. Thread-safe.</summary>
+    /// <summary>Null if no erase waits for a purge. Each erase creates a new object. Thread-safe.</summary>
     public Unpurged? Waiting => _waiting;
 
     private static ReadOnlySpan<byte> Key => "p"u8;
 
     public static Unpurged Read(IStateReader view) => Unpurged.Decode(view.Find(Key));
 
-    /// <summary>The current command leaves data of an erased id in the files.</summary>
+    /// <summary>Call it if the current command leaves data of an erased id in the files.</summary>
     public void OnErased() => _hasErased = true;
 
-    /// <summary>After a restore or an import, the files may have what a purge had removed.</summary>
+    /// <summary>
+    /// After a restore or an import, the files may again contain data that a purge had removed.
+    /// </summary>
     public void OnFilesReplaced() => _hasErased |= HasEverErased();
 
     public Done End(EndPurge purge, long now)
@@ -51,7 +53,8 @@ internal sealed class PurgeTable
 
     public void EndCommand(long now)
     {
-        // The state has no record of purges before the adoption, so all earlier erases count as unpurged.
+        // The state has no record of purges before the adoption of level 7, so all earlier erases count as
+        // unpurged.
         if (_counters.HasCatalog && !_wasAdopted)
         {
             (_wasAdopted, _waiting) = (true, null);

@@ -11,7 +11,9 @@ internal sealed class RecipientErasures(IStateWriter state, ReminderTable table,
     private const int KeysPerRow = 3;
     private const int RowsMax = JournalLimits.DeleteKeysMax / KeysPerRow;
 
-    /// <summary>Finds a pending message, and prefers one that will not arrive by itself.</summary>
+    /// <summary>
+    /// Finds a pending message, and prefers one that will not be delivered without intervention.
+    /// </summary>
     public MessagePending? FindPending(IReadOnlyList<string> recipients) =>
         recipients.Select(FindPending).OfType<MessagePending>().MaxBy(pending => pending.Obstacle);
 
@@ -19,7 +21,9 @@ internal sealed class RecipientErasures(IStateWriter state, ReminderTable table,
     public int CountMessages(IReadOnlyList<string> recipients) => recipients.SelectMany(MessagesOf)
         .Take(EraseContinues.DroppedMax).Count(row => !ReminderTable.IsErased(state, row));
 
-    /// <summary>Makes all reminders count as gone, and deletes as many rows as one step may.</summary>
+    /// <summary>
+    /// Marks all of the recipients' reminders as removed, and deletes as many rows as one step may.
+    /// </summary>
     public void Remove(IReadOnlyList<string> recipients, bool dropsMessages)
     {
         var budget = RowsMax;
@@ -63,8 +67,8 @@ internal sealed class RecipientErasures(IStateWriter state, ReminderTable table,
         {
             if (!ReminderTable.IsErased(state, row)) return Describe(row.Reminder);
 
-            // An unfinished erase has left this row. One command deletes only so many. It then reports a
-            // pending message, so that the client sends the erase again, which deletes the next ones.
+            // An unfinished erase has left this row. One command deletes a limited number of rows. It then
+            // reports a pending message, so that the client retries the erase, which deletes more.
             table.Delete(row);
             if (++deleted == RowsMax) return new(recipient, row.Reminder.Key, MessageObstacle.None);
         }

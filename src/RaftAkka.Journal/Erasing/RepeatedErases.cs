@@ -8,13 +8,15 @@ namespace RaftAkka.Persistence.Erasing;
 /// <summary>An erase that was requested after the moment of a restore.</summary>
 /// <param name="Request">The request, which the journal may have refused.</param>
 /// <param name="Offset">The offset of the id's last erase in a later state; 0 if there was none.</param>
-/// <param name="IsGone">Whether that state lacks the id. An id without events may leave no offset.</param>
+/// <param name="IsGone">
+/// Whether the id is missing in that later state. The erase of an id without events may leave no offset.
+/// </param>
 internal sealed record LaterErase(EraseWithRecipients Request, long Offset, bool IsGone);
 
 /// <summary>
-/// Repeats the erases that a restore would undo. An erase uses up an offset, which must not be that of a lost
-/// event. So they are stored under the keys <c>r id</c> until <see cref="OnLoss"/>, which runs after the
-/// offsets have jumped, and before any client's command.
+/// Repeats the erases that a restore would undo. An erase uses up an offset, which must not be the offset of
+/// a lost event. So the erases are stored under the keys <c>r id</c> until <see cref="OnLoss"/>, which runs
+/// after the offsets have jumped, and before any client's command.
 /// </summary>
 internal sealed class RepeatedErases(IStateWriter state, Counters counters, IdTable ids, Erasures erasures)
 {

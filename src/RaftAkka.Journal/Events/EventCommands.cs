@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Events;
 internal interface IDeletionObserver
 {
     /// <param name="index">The event's offset and tags, as its id's index has them.</param>
-    /// <returns>The number of keys that its copies of the event count as.</returns>
+    /// <returns>The cost of the observer's copies of the event, as a number of keys.</returns>
     int OnDeleting(ReadOnlySpan<byte> index);
 }
 
@@ -29,7 +29,9 @@ internal sealed class EventCommands(
     private readonly byte[] _key = new byte[Keys.Bytes];
 
     /// <param name="write">The write.</param>
-    /// <param name="refusal">The reply instead of storing it, if its writer is up to date.</param>
+    /// <param name="refusal">
+    /// A refusal to return instead of storing the write, if the writer is up to date.
+    /// </param>
     public JournalReply Write(WriteEvents write, JournalRefusal? refusal = null)
     {
         var id = ids.FindOrAdd(write.Id.Span);
@@ -56,7 +58,10 @@ internal sealed class EventCommands(
         return Done.Instance;
     }
 
-    /// <summary>Whether only decisions may write to an id. Earlier entries replay as they did.</summary>
+    /// <summary>
+    /// Whether only decisions may write to an id. Always false before feature level 7, so that old log
+    /// entries replay as they did.
+    /// </summary>
     public bool BelongsToAggregate(KnownId id) => counters.HasCatalog && hasDecisions(id);
 
     /// <summary>Whether a write has a command id that its persistence id has already.</summary>
@@ -83,8 +88,8 @@ internal sealed class EventCommands(
     }
 
     /// <summary>
-    /// Gives a stored event the next offset. An aggregate's event also gets a number behind the gap, because
-    /// a lost event may have had its version.
+    /// Moves a stored event to the next offset. An aggregate's event also gets a sequence number after the
+    /// gap, because a lost event may have had its version.
     /// </summary>
     /// <returns>Its id; null if an unfinished erase has left the event, which is then only deleted.</returns>
     public KnownId? Move(ReadOnlySpan<byte> name, EventFields stored, long offset, Gap gap)

@@ -17,7 +17,9 @@ internal sealed class EventFeed : IDisposable
 
     /// <param name="state">The state.</param>
     /// <param name="tag">The tag of the events that are not deleted; empty for all.</param>
-    /// <param name="kept">The prefix of the keys of the kept events. Their offsets follow it.</param>
+    /// <param name="kept">
+    /// The prefix of the keys of the kept events. In each key, the event's offset follows the prefix.
+    /// </param>
     /// <param name="notices">The prefix of the keys of the notices.</param>
     /// <param name="after">The offset before the first item.</param>
     /// <param name="last">The highest offset of an item.</param>
@@ -43,11 +45,13 @@ internal sealed class EventFeed : IDisposable
 
     public long Offset { get; private set; }
 
-    // The key of a tag has no value.
+    // A tag's index entry has no value, so the record is then read by its offset.
     public ReadOnlySpan<byte> Record =>
         _current!.Value is { IsEmpty: false } record ? record : _records.At(Offset);
 
-    /// <summary>The keys with a prefix and an offset, after one offset and up to another.</summary>
+    /// <summary>
+    /// Scans the keys that consist of a prefix and an offset, after one offset and up to another.
+    /// </summary>
     public static IStateCursor Scan(IStateReader state, ReadOnlySpan<byte> prefix, long after, long last) =>
         state.Scan(Keys.At(prefix, Keys.After(after)), Keys.At(prefix, Keys.After(last)));
 

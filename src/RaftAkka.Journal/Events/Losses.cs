@@ -20,7 +20,8 @@ internal sealed class Losses(
     /// events, so the events that have them here move behind the gap.
     /// </param>
     /// <param name="othersAfter">
-    /// The rising offsets, after a given one, of other items that must keep their order among the events.
+    /// Returns, in ascending order, the offsets after a given one of other items that must keep their order
+    /// among the events.
     /// </param>
     /// <returns>The gap, and the former offsets of the events and items that have moved.</returns>
     public (Gap Gap, List<long> Moved) AddGap(

@@ -15,7 +15,7 @@ internal readonly ref struct EventFields
     /// <summary>All bytes of the event.</summary>
     public ReadOnlySpan<byte> Whole { get; private init; }
 
-    /// <summary>Whether this is no event, but the notice of its id's erase.</summary>
+    /// <summary>Whether this record is the erase notice of its id instead of an event.</summary>
     public bool IsNotice => SequenceNr == 0;
 
     public static void Write(

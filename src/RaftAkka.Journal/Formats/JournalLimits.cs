@@ -75,7 +75,9 @@ internal static class JournalLimits
     /// </summary>
     public const int DeleteKeysMax = 6000;
 
-    /// <summary>A value that an erase reads counts as one of those keys for so many of its bytes.</summary>
+    /// <summary>
+    /// When an erase reads a value, it counts one key towards that limit for each block of this size.
+    /// </summary>
     public const int BytesPerKey = 4096;
 
     /// <summary>

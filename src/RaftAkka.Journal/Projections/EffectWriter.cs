@@ -16,8 +16,8 @@ internal sealed class EffectWriter(
     private readonly ProjectionMessages _messages = new(state, ids, reminders);
 
     /// <summary>
-    /// Leaves out what an erased event emits to an id that was erased after it. Without the projection's lag,
-    /// that erase would have removed it. Call it while the state still has the events.
+    /// Drops the events that an erased event emits to an id that was erased later. Had the projection not
+    /// lagged, that erase would have removed them. Call it while the state still has the events.
     /// </summary>
     public IReadOnlyList<ProjectionEffect> WithoutErasedEmits(
         ReadOnlyMemory<byte> projection, IReadOnlyList<ProjectionEffect> effects)
@@ -42,7 +42,9 @@ internal sealed class EffectWriter(
         return reminders.Refusal([.. edits, .. ProjectionMessages.EditsOf(effects)]);
     }
 
-    /// <summary>Applies effects that have no refusal, and that come with an offset.</summary>
+    /// <summary>
+    /// Applies the effects that are stored with an offset. They must have passed the check for a refusal.
+    /// </summary>
     public void Apply(
         ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long offset, long now)
     {
@@ -61,7 +63,8 @@ internal sealed class EffectWriter(
                     reminders.ApplyFor(edit.Id.Span, ReminderEdit.ReadAll(edit.Edits.Span), now);
                     break;
 
-                // The erase would have removed what its event has scheduled.
+                // The event's id is erased. Drop the reminders that it schedules, as the erase would have
+                // done.
                 case EditReminders edit when counters.HasCatalog:
                     var rest = ReminderEdit.ReadAll(edit.Edits.Span).FindAll(one => !one.Schedules);
                     reminders.ApplyWithoutWriter(rest, now);
@@ -72,7 +75,7 @@ internal sealed class EffectWriter(
             }
     }
 
-    // Workers get the events of an erased id, which may have begun a new life since.
+    // Workers also get the events of an erased id, and that id may have been reused since.
     private bool IsErased(ReadOnlySpan<byte> name, long offset) =>
         ids.Find(name) is null || (counters.HasCatalog && offset <= ErasedAt(name));
 

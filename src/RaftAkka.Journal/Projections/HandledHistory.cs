@@ -5,8 +5,9 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
-/// The events that a projection's handler has ever handled, whatever resets came since. Their emitted events,
-/// reminders and messages are stored, so a replay leaves those out. It exists from feature level 7 on.
+/// The events that a projection's handler has ever handled, across all resets. Their emitted events,
+/// reminders and messages are already stored, so a replay leaves those out. This history exists from feature
+/// level 7 on.
 /// </summary>
 /// <remarks>
 /// A worker lists the events that it has handled, so an event that it skips or passes over needs no record.
@@ -25,10 +26,10 @@ internal sealed class HandledHistory
     private readonly OffsetSet _skipped;
     private readonly ReplayedReminders _reminders;
 
-    // For each slice, the offset up to which workers have listed nothing.
+    // For each slice, the offset up to which workers have handled events without listing them.
     private readonly long[] _unlisted = new long[Slices.Count];
 
-    // The journal's end at the last reset; 0 if that reset has asked for the effects again.
+    // The journal's last offset at the last reset; 0 if that reset asked to store all effects again.
     private long _replayEnd;
 
     private HandledHistory(IStateWriter state, ReadOnlySpan<byte> name)
@@ -66,7 +67,7 @@ internal sealed class HandledHistory
 
     /// <param name="key">What follows the prefix of <see cref="Keys.Handled"/>.</param>
     /// <param name="value">Its value.</param>
-    /// <exception cref="InvalidDataException">An imported pair is no part of a history.</exception>
+    /// <exception cref="InvalidDataException">An imported pair is not a valid part of a history.</exception>
     public static void Check(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (key.Length == 1 + key[0]) Read(value, new long[Slices.Count]);
@@ -74,12 +75,15 @@ internal sealed class HandledHistory
             throw new InvalidDataException("a block of a projection's handled events has a wrong length");
     }
 
-    /// <summary>Whether a store may have effects that are stored already, but does not say whose.</summary>
+    /// <summary>
+    /// Whether the command may repeat effects that are already stored, without listing the events that caused
+    /// them.
+    /// </summary>
     public bool NeedsList(StoreOffset store, long after) =>
         store.Handled is null && after < _replayEnd
         && store.Effects.Any(effect => effect is EmitEvent or EditReminders);
 
-    /// <summary>The effects of a store, without those of the events that were handled before.</summary>
+    /// <summary>The command's effects, without those of events that were handled before.</summary>
     public IReadOnlyList<ProjectionEffect> NewEffectsOf(StoreOffset store)
     {
         if (store.Handled is not [var first, ..] || first.Offset > _replayEnd) return store.Effects;
@@ -125,8 +129,8 @@ internal sealed class HandledHistory
         Write();
     }
 
-    /// <param name="moved">The former offsets of the events behind the gap.</param>
-    /// <param name="move">Gives the new value of an offset.</param>
+    /// <param name="moved">The former offsets of the events that have moved past the gap.</param>
+    /// <param name="move">Maps an old offset to its new value.</param>
     public void OnLoss(List<long> moved, Func<long, long> move)
     {
         _listed.Add(moved.Where(_listed.Contains).Select(move));

@@ -6,7 +6,8 @@ namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
 /// A large erase deletes its events in steps. A projection that is registered or reset between those steps
-/// must not get the rest. So until the erase ends, the key <c>f number</c> lists such projections.
+/// must not get the remaining events. So until the erase ends, the key <c>f number</c> lists such
+/// projections.
 /// </summary>
 internal sealed class HiddenErases
 {
@@ -32,7 +33,7 @@ internal sealed class HiddenErases
                 state.Put(KeyOf(number), names.Clear().Raw(known).Bytes(name).Written);
     }
 
-    /// <summary>The projections from which an id's erase is hidden, each after its length.</summary>
+    /// <summary>The length-prefixed names of the projections from which an id's erase is hidden.</summary>
     public static byte[] NamesOf(IStateReader view, long number) => view.Find(KeyOf(number)) ?? [];
 
     public static void OnFinished(IStateWriter state, long number)

@@ -3,7 +3,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Projections;
 
-/// <summary>A set of offsets in the state: one bit each, and one key for each block that has any.</summary>
+/// <summary>A bitmap of offsets in the state, with one key for each block that is not empty.</summary>
 internal sealed class OffsetSet(IStateWriter state, byte[] prefix)
 {
     public const int BlockBytes = 128;

@@ -7,7 +7,7 @@ internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord re
 {
     private readonly byte[] _writer = ProjectionRecord.WriterOf(name);
 
-    /// <summary>Null where no event of an unfinished erase can come up.</summary>
+    /// <summary>Null if no event of an unfinished erase can occur here.</summary>
     public HiddenErases? Hidden { get; init; }
 
     /// <summary>The number of events that it has not selected.</summary>

@@ -28,7 +28,9 @@ internal sealed class ProjectionCommands(
         };
     }
 
-    /// <summary>Ends a pause. Unlike <see cref="ResumeProjection"/>, that accepts no loss.</summary>
+    /// <summary>
+    /// Ends a pause. Unlike <see cref="ResumeProjection"/>, it does not acknowledge a data loss.
+    /// </summary>
     public void Unpause(ReadOnlySpan<byte> name)
     {
         if (table.Find(name) is { } record) SetPaused(name, record, isPaused: false);
@@ -60,7 +62,7 @@ internal sealed class ProjectionCommands(
         record ??= new ProjectionRecord(register.Tag.ToArray(), [], new long[Slices.Count]);
         if (!register.Tag.Span.SequenceEqual(record.Tag) && counters.HasCatalog)
         {
-            // That ends the polls of the old tag.
+            // Wake and end the polls for the old tag.
             table.PutAndWake(register.Name.Span, record.WithoutOwners());
             record = record with { Tag = register.Tag.ToArray(), Owners = [] };
         }

@@ -23,7 +23,9 @@ internal sealed record AddToTotal(ReadOnlyMemory<byte> Key, decimal Amount) : Pr
 /// </summary>
 internal sealed record EditReminders(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Edits) : ProjectionEffect
 {
-    /// <summary>The offset of that event. A worker of 0.8.0 sends 0, and the store's offset counts.</summary>
+    /// <summary>
+    /// The offset of that event. A worker of 0.8.0 sends 0, and then the offset of the whole command is used.
+    /// </summary>
     public long Offset { get; init; }
 }
 
@@ -59,7 +61,7 @@ internal sealed record SkipDetails(long Offset, long Ticks, string Error)
         return new(fields.Number(), fields.Number(), fields.Text());
     }
 
-    /// <summary>0 for invalid bytes, which servers have always stored.</summary>
+    /// <summary>Returns 0 for invalid bytes, because servers have never validated them.</summary>
     public static long OffsetIn(ReadOnlySpan<byte> bytes)
     {
         try

@@ -6,9 +6,9 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
-/// Keeps a projection's part of the <see cref="EventFeed"/> until its offset has passed: the events that were
-/// deleted or erased ahead of it, and the notices of erases. Each projection has its own keys, so no other
-/// reader can get an erased event. There are none below feature level 7.
+/// Stores a projection's own items of the <see cref="EventFeed"/> until its offset has passed them: the
+/// events that were deleted or erased before it read them, and the notices of erases. Each projection has its
+/// own keys, so no other reader can get an erased event. There are no such items below feature level 7.
 /// </summary>
 internal sealed class ProjectionFeed(
     IStateWriter state, Counters counters, ProjectionTable table, Polls polls)
@@ -38,7 +38,7 @@ internal sealed class ProjectionFeed(
         _now = now;
         if (_wasAdopted || !counters.HasCatalog) return;
 
-        // An erase that began before the adoption has no notice.
+        // An erase that began before the adoption of level 7 has no notice.
         _wasAdopted = true;
         foreach (var (name, _) in table.ToArray()) HiddenErases.HideUnfinished(state, name);
     }
@@ -48,7 +48,7 @@ internal sealed class ProjectionFeed(
     {
         if (!counters.HasCatalog || table.Count == 0) return;
 
-        // The content begins as that of an event does, so that the lag counts from the erase.
+        // The notice starts with a timestamp, like an event, so that the lag is measured from the erase.
         using Packer notice = new(), content = new();
         EventFields.Write(notice.Bytes(id), 0, tags: [], content.Number(0).Number(_now).Bytes([]).Written);
         foreach (var (name, record) in table.ToArray())
@@ -67,8 +67,9 @@ internal sealed class ProjectionFeed(
     });
 
     /// <summary>
-    /// Deletes what some slices pass on their way to an offset, and the totals of the ids whose notices they
-    /// pass. Call it before their effects are applied: those have only what followed the notice.
+    /// Deletes the kept events and notices that the slices pass on their way to an offset, and the totals of
+    /// the ids in those notices. Call it before the slices' effects are applied, because those contain only
+    /// what followed the notice.
     /// </summary>
     public void Pass(ReadOnlySpan<byte> name, ProjectionRecord before, Slices slices, long offset)
     {
@@ -92,7 +93,7 @@ internal sealed class ProjectionFeed(
 
     /// <summary>
     /// A new or reset projection gets only the events that survive. It still gets the notices after its new
-    /// offset, because its outside tables may have those ids.
+    /// offset, because its external tables may still contain those ids.
     /// </summary>
     public void Begin(ReadOnlySpan<byte> name, long after)
     {
@@ -108,8 +109,9 @@ internal sealed class ProjectionFeed(
         ReadAllAfter(offset).Select(item => Keys.Position(item.Key)).Distinct().Order();
 
     /// <summary>
-    /// Moves the items after an offset behind a gap, as the events among them have moved. The mark of an
-    /// erase moves with its notice, because it tells the erased events from those of the id's next life.
+    /// Moves the items after an offset past a gap, together with the events among them. The mark of an erase
+    /// moves with its notice, because it separates the erased events from those stored after the id was
+    /// reused.
     /// </summary>
     public void Move(long after, Func<long, long> newOffsetOf)
     {

@@ -12,17 +12,24 @@ namespace RaftAkka.Persistence.Projections;
 /// order in which they were stored, and no erase of a handled event's id removes them.
 /// </summary>
 /// <remarks>
-/// One counter numbers them all. An offset could not, because a reset sends the messages of skipped events
-/// while later ones are pending, and the journal's lanes expect a sender's keys to rise.
+/// One counter numbers all these messages. The event's offset would not work, because a reset sends the
+/// messages of skipped events while later ones are pending, and the journal's lanes expect a sender's keys to
+/// rise.
 /// </remarks>
 internal sealed class ProjectionMessages(IStateWriter state, IdTable ids, ReminderCommands reminders)
 {
-    /// <summary>The messages of some effects, each with another key, for the check of their queues.</summary>
+    /// <summary>
+    /// The messages in the effects, each with a distinct temporary key, for checking the limits of their
+    /// queues.
+    /// </summary>
     public static IEnumerable<ReminderEdit> EditsOf(IReadOnlyList<ProjectionEffect> effects) =>
         effects.OfType<SendMessages>().SelectMany(send => ReminderEdit.ReadAll(send.Edits.Span))
             .Select((edit, at) => WithKey(edit, $"{MessageKeys.Prefix}{at}"));
 
-    /// <summary>Stores the messages of effects that have no refusal, with keys and identities.</summary>
+    /// <summary>
+    /// Assigns keys and identities to the effects' messages, and stores them. The effects must have passed
+    /// the check for a refusal.
+    /// </summary>
     public void Store(ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long now)
     {
         if (!effects.Any(effect => effect is SendMessages)) return;
@@ -46,8 +53,9 @@ internal sealed class ProjectionMessages(IStateWriter state, IdTable ids, Remind
     private static ReminderEdit WithKey(ReminderEdit edit, string key) =>
         edit with { Reminder = edit.Reminder with { Key = key } };
 
-    // Other services store the identities, so these bytes are a format. If a restore loses an event, and its
-    // caller repeats the command, the new event has another offset, number and time. Only the key remains.
+    // Other services store the identities, so these bytes must never change. If a restore loses an event, and
+    // its caller retries the command, the new event has a different offset, number and time. Only the
+    // idempotency key stays the same.
     private Packer WriteCause(Packer fields, SendMessages send)
     {
         if (FindCommand(send.Offset) is not var (key, laterEvents) || ids.Find(send.Id.Span) is not { } id)
@@ -58,7 +66,8 @@ internal sealed class ProjectionMessages(IStateWriter state, IdTable ids, Remind
             .Number(laterEvents);
     }
 
-    // A caller's key is stored with the last event of its decision. All of those events have one timestamp.
+    // A caller's key is stored with the last event of its decision. All events of a decision have the same
+    // timestamp.
     private (byte[] Key, long LaterEvents)? FindCommand(long offset)
     {
         using var keys = state.Scan(
@@ -72,7 +81,7 @@ internal sealed class ProjectionMessages(IStateWriter state, IdTable ids, Remind
             : null;
     }
 
-    // Equal for the events of one decision, because their offsets and numbers rise together.
+    // Returns the same value for all events of one decision, because their offsets and numbers rise together.
     private (string Id, long Ticks, long Shift)? DecisionAt(long offset)
     {
         if (state.Find(new Keys(new byte[Keys.ShortBytes]).Offset(offset)) is not { } record) return null;

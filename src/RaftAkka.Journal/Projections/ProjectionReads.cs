@@ -33,7 +33,8 @@ internal static class ProjectionReads
             // A worker of 0.8.0 cannot read a notice, and must store the effects of earlier events first.
             else if (item.IsNotice && items.Length > 0) reached = feed.Offset - 1;
 
-            // Only a stored offset frees such a notice, or an event that was kept for an earlier tag.
+            // Such a notice, or an event that was kept for an earlier tag, is only deleted once the worker
+            // stores its offset.
             else passedMin = SlicePage.PassedMax;
         }
 

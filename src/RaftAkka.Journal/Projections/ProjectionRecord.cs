@@ -47,7 +47,10 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
 
     public long Skipped { get; init; }
 
-    /// <summary>The events that it has missed below feature level 7. Only those entries use it.</summary>
+    /// <summary>
+    /// The number of events that were deleted before the projection handled them. Only log entries below
+    /// feature level 7 use it.
+    /// </summary>
     public long Deleted { get; init; }
 
     public Source Source => Tag.Length == 0 ? Source.All : Source.Tag;

@@ -4,14 +4,16 @@ namespace RaftAkka.Persistence.Projections;
 
 /// <summary>The token owns the worker's slices.</summary>
 /// <param name="After">The offset after which the worker continues.</param>
-/// <param name="FollowsLoss">Whether it has cleared <see cref="ProjectionRecord.HasLoss"/>.</param>
+/// <param name="FollowsLoss">Whether this claim has cleared <see cref="ProjectionRecord.HasLoss"/>.</param>
 internal sealed record SlicesClaimed(long After, bool FollowsLoss) : JournalReply
 {
-    /// <summary>Whether the journal takes <see cref="StoreOffset.Handled"/>.</summary>
+    /// <summary>Whether the journal accepts <see cref="StoreOffset.Handled"/>.</summary>
     public bool WantsList { get; init; }
 }
 
-/// <summary>The offset is stored, and the next should come with <see cref="StoreOffset.Handled"/>.</summary>
+/// <summary>
+/// The offset is stored, and the next one should be sent with <see cref="StoreOffset.Handled"/>.
+/// </summary>
 internal sealed record StoredUnlisted : JournalReply;
 
 /// <summary>

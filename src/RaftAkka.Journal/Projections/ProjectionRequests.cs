@@ -6,7 +6,8 @@ namespace RaftAkka.Persistence.Projections;
 internal abstract record ProjectionCommand(ReadOnlyMemory<byte> Name) : JournalCommand;
 
 /// <summary>
-/// Adds a projection, or changes its tag and its workers. Below feature level 7, another tag changes nothing.
+/// Adds a projection, or changes its tag and its workers. Below feature level 7, a command with a different
+/// tag is ignored.
 /// </summary>
 /// <param name="Name">The projection's name.</param>
 /// <param name="Tag">The tag of its events; empty for all events.</param>
@@ -34,13 +35,15 @@ internal sealed record StoreOffset(
     : ProjectionCommand(Name)
 {
     /// <summary>
-    /// The events that the handler has handled, in ascending order. Their effects come first, event by event.
-    /// The list needs feature level 7, and is null otherwise.
+    /// The events that the handler has handled, in ascending order. Their effects come first in the list of
+    /// effects, grouped by event. The list needs feature level 7, and is null otherwise.
     /// </summary>
     public IReadOnlyList<HandledOffset>? Handled { get; init; }
 }
 
-/// <summary>An event that a handler has handled, and neither skipped nor passed over.</summary>
+/// <summary>
+/// An event that a handler has handled, as opposed to one that was skipped or filtered out.
+/// </summary>
 /// <param name="Offset">The event's offset.</param>
 /// <param name="Effects">The number of its effects, without those on totals.</param>
 /// <param name="Slice">The slice of its id; 0 if it has no such effects.</param>
@@ -62,8 +65,8 @@ internal sealed record ResumeProjection(ReadOnlyMemory<byte> Name) : ProjectionC
 internal record ResetProjection(ReadOnlyMemory<byte> Name, long AfterOffset) : ProjectionCommand(Name)
 {
     /// <summary>
-    /// Whether the events that were handled before get no emitted events, reminders and messages again, until
-    /// the next reset. It needs feature level 7.
+    /// Whether a replay drops the emitted events, reminders and messages of events that were handled before.
+    /// It applies until the next reset, and needs feature level 7.
     /// </summary>
     public bool DropsRepeats { get; init; }
 }

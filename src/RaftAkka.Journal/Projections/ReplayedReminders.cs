@@ -7,12 +7,13 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
-/// The reminders that a replay has changed for events that it handles for the first time. The later events
-/// change those again, or the skipped event of an invoice would bring back what its payment has canceled.
+/// The reminders that a replay has changed while handling an event for the first time. Later events must
+/// apply their changes to these reminders again. Otherwise a formerly skipped invoice event would restore a
+/// reminder that the payment event has canceled.
 /// </summary>
 internal sealed class ReplayedReminders(IStateWriter state, byte[] prefix)
 {
-    // It has hashes, because a recipient's name may be personal data.
+    // Stores hashes, because a recipient's name may be personal data.
     private readonly OffsetSet _stored = new(state, prefix);
     private readonly HashSet<long> _added = [];
 
@@ -22,7 +23,7 @@ internal sealed class ReplayedReminders(IStateWriter state, byte[] prefix)
             .Where(edit => edit.Schedules || ReminderTable.Find(state, edit.Reminder.Name()) is not null)
             .Select(HashOf));
 
-    /// <summary>What must be stored again of the effects of an event that was handled before.</summary>
+    /// <summary>The effects of an already handled event that must be stored again.</summary>
     public IEnumerable<ProjectionEffect> Filter(IEnumerable<ProjectionEffect> effects)
     {
         foreach (var some in effects.OfType<EditReminders>())

@@ -7,11 +7,12 @@ namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
 /// Finds the events that one command deletes before projections have handled them, and keeps them in the
-/// <see cref="ProjectionFeed"/>. Below feature level 7, it only counts them, as those entries always have.
+/// <see cref="ProjectionFeed"/>. Below feature level 7, it only counts them, so that old log entries replay
+/// as they did.
 /// </summary>
 internal sealed class UnhandledEvents : IDeletionObserver
 {
-    // A record counts as one key for so many of its bytes.
+    // A record counts as one key for each block of this size.
     private const int BytesPerKey = 1024;
 
     private readonly IStateWriter _state;
@@ -22,7 +23,7 @@ internal sealed class UnhandledEvents : IDeletionObserver
     private readonly long[] _lowest;
     private readonly int[] _counts;
 
-    /// <param name="state">The state, which still has each event when this hears of it.</param>
+    /// <param name="state">The state, which still contains each event when this observer is called.</param>
     /// <param name="counters">The state's counters.</param>
     /// <param name="table">All projections.</param>
     /// <param name="slices">The slices that the events may be in.</param>

@@ -22,8 +22,9 @@ internal sealed record ErasedRange(long Reminders, long Messages, byte[] From)
 }
 
 /// <summary>
-/// The recipients that had more rows than one step of an erase deletes. Such rows count as gone from the
-/// first step on. No command may update such a row, because a new serial would make it count as pending.
+/// The recipients that had more rows than one step of an erase can delete. The remaining rows count as
+/// deleted from the first step on. No command may update such a row, because a new serial would make it count
+/// as pending.
 /// </summary>
 internal sealed class ErasedRecipients(IStateWriter state)
 {

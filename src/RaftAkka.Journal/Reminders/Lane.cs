@@ -2,26 +2,28 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>The limit of one type of messages at one class of aggregates.</summary>
-/// <param name="Name">Tells the lanes of a class apart.</param>
+/// <summary>The concurrency and rate limit for one message type at one class of aggregates.</summary>
+/// <param name="Name">Identifies the lane within its class.</param>
 /// <param name="Concurrent">The most handlers that run at once.</param>
-/// <param name="Interval">The mean ticks between two beginnings; 0 for any rate.</param>
+/// <param name="Interval">The mean number of ticks between two handler starts; 0 for no rate limit.</param>
 internal sealed record Pace(string Name, long Concurrent, long Interval)
 {
     public const long IntervalMax = 2 * TimeSpan.TicksPerDay;
 
     /// <summary>
-    /// A beginning may be so much later than its slot without delaying the next ones, because the way from
-    /// the journal to a handler takes a varying time.
+    /// A handler may start this much later than its slot without delaying the next ones, because the latency
+    /// from the journal to a handler varies.
     /// </summary>
     public const long Tolerance = 100 * TimeSpan.TicksPerMillisecond;
 
-    /// <summary>The ticks for which an invited message keeps its turn while its recipient is busy.</summary>
+    /// <summary>
+    /// How long an invited message keeps its position in the lane while its recipient is busy, in ticks.
+    /// </summary>
     public long RecipientTimeout { get; init; }
 
     /// <summary>
-    /// The beginnings of one second have their slots in that second and the tolerance before it. So the
-    /// limit's number of slots must fill both.
+    /// The handlers that start within one second use slots from that second and from the tolerance before it.
+    /// So the permitted number of slots is spread over both.
     /// </summary>
     public static long IntervalOf(double perSecond) =>
         (long)Math.Ceiling((TimeSpan.TicksPerSecond + Tolerance) / perSecond);
@@ -38,15 +40,15 @@ internal sealed record Pace(string Name, long Concurrent, long Interval)
 }
 
 /// <summary>
-/// Decides when the messages of one <see cref="Reminders.Pace"/> may go on. Claims invite the waiting ones
-/// at that pace. An invitation may be late or lost, so each beginning needs a slot of its own.
+/// Throttles the messages of one <see cref="Reminders.Pace"/>. Claims release (invite) the waiting messages
+/// at that rate. An invitation may be late or lost, so each handler start also needs a time slot of its own.
 /// </summary>
 internal sealed class Lane(Pace pace)
 {
     // Invitations that are due in quick succession share a claim, and their messages share reads and writes.
     private const long InvitationStep = 30 * TimeSpan.TicksPerMillisecond;
 
-    // Both are times of the leader.
+    // Both times are on the leader's clock.
     private long _nextInvitation;
     private long _nextBeginning;
 
@@ -57,16 +59,18 @@ internal sealed class Lane(Pace pace)
     /// <summary>The number of its messages that are invited or running.</summary>
     public long Active { get; set; }
 
-    /// <summary>No waiting message has a lower turn. The engine skips deleted keys slowly.</summary>
+    /// <summary>
+    /// No waiting message has a lower turn. Scans start here, because the engine skips deleted keys slowly.
+    /// </summary>
     public long FirstTurn { get; set; }
 
     /// <summary>The time of the queue at which the rate allows the next invitation.</summary>
     public long ClaimTime { get; private set; }
 
-    /// <summary>Whether only the rate keeps a waiting message from its invitation.</summary>
+    /// <summary>Whether a message is waiting, and only the rate limit holds it back.</summary>
     public bool NeedsClaim => Waiting > 0 && Active < Pace.Concurrent;
 
-    // A claim that began at the time 0 would pass all deleted keys of its queue.
+    // Starts at the current time, because a claim from time 0 would scan all deleted keys of its queue.
     public static Lane Open(Pace pace, QueueTime time) => new(pace) { ClaimTime = time.Now };
 
     public static Lane Read(ref Unpacker fields) => new(Pace.Read(ref fields))
@@ -83,7 +87,9 @@ internal sealed class Lane(Pace pace)
         .Number(_nextInvitation).Number(_nextBeginning).Number(Waiting).Number(Active).Number(FirstTurn)
         .Number(ClaimTime);
 
-    /// <summary>It also ends the wait for a clock that was ahead, or for a rate that was lower.</summary>
+    /// <summary>
+    /// Also shortens a wait that was computed from a clock that was ahead, or from a lower rate.
+    /// </summary>
     public void SetPace(Pace next, QueueTime time)
     {
         Pace = next;
@@ -99,8 +105,8 @@ internal sealed class Lane(Pace pace)
         return isInvited;
     }
 
-    /// <param name="isInvited">Otherwise the message must not overtake those that wait.</param>
-    /// <param name="time">That of the command.</param>
+    /// <param name="isInvited">If false, the message must not overtake the waiting ones.</param>
+    /// <param name="time">The time of the command.</param>
     public bool TryBegin(bool isInvited, QueueTime time)
     {
         if (!isInvited && (Waiting > 0 || Active >= Pace.Concurrent)) return false;
@@ -115,7 +121,8 @@ internal sealed class Lane(Pace pace)
 
     private bool TryTakeSlot(ref long next, QueueTime time, long tolerance)
     {
-        // The upper bound ends the wait for a clock that was ahead, or for a rate that was lower.
+        // The upper bound shortens a wait that was computed from a clock that was ahead, or from a lower
+        // rate.
         next = Math.Clamp(next, Math.Max(time.OfLeader - tolerance, 0), time.OfLeader + Pace.Interval);
         if (next > time.OfLeader) return false;
 

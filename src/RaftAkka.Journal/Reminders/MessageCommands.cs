@@ -3,10 +3,12 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>Makes every change of a <see cref="MessageStatus"/>, also those within a claim.</summary>
+/// <summary>Performs all changes of a <see cref="MessageStatus"/>, including those during a claim.</summary>
 /// <param name="state">The state.</param>
 /// <param name="table">Its reminders.</param>
-/// <param name="onErasedRecipient">Makes a purge due, because such a message contains the erased id.</param>
+/// <param name="onErasedRecipient">
+/// Marks a purge as due, because a message to an erased id contains that id.
+/// </param>
 internal sealed class MessageCommands(IStateWriter state, ReminderTable table, Action onErasedRecipient)
 {
     /// <summary>The error of a message that the journal has parked. It is part of the state.</summary>
@@ -41,8 +43,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
     /// <summary>Takes the next message from a lane for a claim, if its pace allows that.</summary>
     /// <param name="queue">The open queue.</param>
     /// <param name="lane">One of its lanes.</param>
-    /// <param name="time">That of the claim.</param>
-    /// <param name="timeout">The invitation ends after so many ticks.</param>
+    /// <param name="time">The time of the claim.</param>
+    /// <param name="timeout">The lifetime of the invitation, in ticks.</param>
     /// <returns>The message as it is now; null if none is invited.</returns>
     public StoredReminder? Invite(ReminderQueue queue, Lane lane, QueueTime time, long timeout)
     {
@@ -64,13 +66,17 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         return invited;
     }
 
-    /// <summary>Call it when a claim meets a reminder with a status, whose time is therefore over.</summary>
-    /// <returns>False if the claim may take it. Otherwise it has been moved.</returns>
+    /// <summary>Call it when a claim reaches a due reminder that has a status.</summary>
+    /// <returns>
+    /// False if the claim may take the reminder. Otherwise the reminder has been postponed, parked or put
+    /// back in its lane.
+    /// </returns>
     public bool TryWithhold(ReminderRow row, QueueTime time)
     {
         var (message, status) = (row.Reminder, row.Reminder.Status!);
 
-        // An instance whose clock is behind has set the time. A longer rest means that a leader was ahead.
+        // The hold has not ended yet: an instance whose clock is behind has set the next attempt. If more
+        // remains than the whole delay, a leader's clock was ahead, so the hold is ignored.
         if (status.HeldUntil - time.OfLeader is > 0 and var rest && rest <= message.Next - message.Claimed)
             Hold(row, status, time, rest);
         else if (status.OpenRuns == MessageStatus.RunAlone)
@@ -82,14 +88,15 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         return true;
     }
 
-    // A suspect runs alone after its retry, so that one more crash parks it again.
+    // A message that may have crashed its process runs alone after its retry, so that one more crash parks it
+    // again.
     private static MessageStatus Parked(MessageStatus status) => status.Released() with
     {
         IsParked = true,
         OpenRuns = Math.Min(status.OpenRuns, MessageStatus.RepeatedRun),
     };
 
-    // Claims repeat an invitation at equal intervals.
+    // Claims repeat an invitation at equal intervals, so their count gives the time that it has waited.
     private bool HasLostTurn(StoredReminder invited) =>
         (Int128)invited.OpenClaims * (invited.Next - invited.Claimed)
             >= table.Open(invited.Queue).FindLane(invited.Status!.Lane)!.Pace.RecipientTimeout;
@@ -134,7 +141,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         }
     }
 
-    // A later message would take the turn of one that can run.
+    // Only a sender's oldest message is enqueued. A later one cannot run yet, and would waste a slot.
     private bool TryEnqueue(ReminderRow row, MessageStatus status, Pace? pace, QueueTime time)
     {
         if (pace is null || !status.MayBegin || status.Step != LaneStep.None
@@ -147,7 +154,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
 
     private bool TryBegin(ReminderRow row, MessageStatus status, MessageEdit edit, QueueTime time)
     {
-        // With as many open runs, a rival has begun one since the sender read the message.
+        // If the count has been reached, another instance has started a run since the sender read the
+        // message.
         if (!status.MayBegin || status.OpenRuns >= edit.Count) return false;
 
         var begun = status.Released() with { OpenRuns = edit.Count, Run = edit.Run };
@@ -170,7 +178,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
 
     private void EndRun(ReminderRow row, MessageStatus status, MessageEdit edit, QueueTime time)
     {
-        // The process has outlived its run, so that run was no reason to park the message.
+        // The process has survived the run, so undo any parking for a suspected crash.
         var isLatest = status.Run == edit.Run;
         if (isLatest && edit.Run != 0 && status.IsParked)
             status = status with { IsParked = false, Error = "", ErrorTime = 0 };
@@ -183,7 +191,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
             };
         if (isLatest) status = status with { OpenRuns = 0, Run = 0, SettledClaims = row.Reminder.Attempts };
 
-        // An operator, a lane or a rival may have taken the message over.
+        // An operator, a lane or another instance may have taken the message over.
         if (!isLatest || status.IsParked || status.Step == LaneStep.Waiting)
             Put(row, status, row.Reminder.Next);
         else if (edit.Action == MessageAction.Defer)
@@ -192,7 +200,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
             Put(row, status.Released(), time.After(edit.Delay));
     }
 
-    // Its due time has passed on every clock that can claim it, and keeps a reminder from coming early.
+    // Makes the message claimable at its due time. That time has passed on every clock that could claim it
+    // before, and it keeps a reminder from firing early.
     private void RunSoon(ReminderRow row, MessageStatus status)
     {
         if (status.IsParked || status.Step != LaneStep.None || (status.HeldUntil > 0 && status.OpenRuns > 0))
@@ -204,7 +213,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
     private void Enqueue(ReminderRow row, MessageStatus status, string lane) =>
         Put(row, Waiting(row.Reminder, status, lane), Never);
 
-    // A message that has had its turn keeps it.
+    // A message that already has a position in the lane keeps it.
     private MessageStatus Waiting(StoredReminder message, MessageStatus status, string lane)
     {
         var turn = status.Turn > 0 ? status.Turn : table.Open(message.Queue).LastSerial + 1;
@@ -243,7 +252,8 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
             : throw new InvalidOperationException($"A lane of {queue.Name} counts messages that it lacks.");
     }
 
-    // The oldest pending message of the same sender and recipient. A reminder has no others.
+    // The oldest pending message of the same sender and recipient. For a reminder, that is the reminder
+    // itself.
     private ReminderRow? FindOldestOf(StoredReminder message)
     {
         if (!MessageKeys.IsMessage(message.Key)) return ReminderTable.Find(state, message.Name());

@@ -11,15 +11,15 @@ internal static class MessageKeys
     public const string Prefix = "$from/";
 
     /// <summary>
-    /// The letter sorts it after the messages that an entity of 0.8.0 or before has left under the same id.
-    /// Their position is two hexadecimal numbers of 16 digits, with a dot between them.
+    /// The letter r sorts the key after the messages that an entity of 0.8.0 or before has left under the
+    /// same id. Their position is two hexadecimal numbers of 16 digits, with a dot between them.
     /// </summary>
     public static string OfAggregate(string sender, long revision, int index) =>
         $"{Prefix}{Uri.EscapeDataString(sender)}/r{revision:x16}.{index:x4}";
 
     /// <summary>
-    /// The number orders it. The rest names the handled event by its offset and the hash of its id, so that a
-    /// purge finds the message after that id's erase.
+    /// The number orders the messages. The rest of the key identifies the handled event by its offset and the
+    /// hash of its id, so that a purge finds the message after that id's erase.
     /// </summary>
     public static string OfProjection(string sender, long number, long offset, byte[] idHash) =>
         $"{Prefix}{Uri.EscapeDataString(sender)}/p{number:x16}.{offset:x}.{Convert.ToHexStringLower(idHash)}";

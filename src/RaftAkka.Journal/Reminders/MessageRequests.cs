@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.Reminders;
 /// <summary>What a <see cref="MessageEdit"/> does. The numbers are part of the format.</summary>
 internal enum MessageAction
 {
-    /// <summary>Lets it wait in the lane of its pace, if it is the oldest of its sender.</summary>
+    /// <summary>Puts the message in the lane of its limit, if it is its sender's oldest.</summary>
     Enqueue = 0,
 
     /// <summary>Records a run before it begins. A paced message that must wait is enqueued instead.</summary>
@@ -20,30 +20,37 @@ internal enum MessageAction
     /// <summary>Ends a run that has stored nothing, through no fault of the message.</summary>
     End = 4,
 
-    /// <summary>Forgets its failures, ends its parking, and lets it run now.</summary>
+    /// <summary>Resets the message's failures, unparks it, and makes it due now.</summary>
     Retry = 5,
 
     Park = 6,
 
-    /// <summary>Removes it, and lets its sender's next message run now.</summary>
+    /// <summary>Removes the message, and makes its sender's next message due now.</summary>
     Drop = 7,
 
-    /// <summary>Parks it with an error, because its recipient is erased. It does so once per erase.</summary>
+    /// <summary>
+    /// Parks the message with an error, because its recipient is erased. This happens once per erase.
+    /// </summary>
     ParkAfterErase = 8,
 }
 
 /// <summary>An instance's report or an operator's action for one pending message or reminder.</summary>
 /// <param name="Action">What it does.</param>
-/// <param name="Message">Only its names, token and due time count.</param>
+/// <param name="Message">Only its names, token and due time are used.</param>
 internal sealed record MessageEdit(MessageAction Action, StoredReminder Message)
 {
     /// <summary>The <see cref="MessageStatus.Run"/> that begins or ends; 0 if it is unrecorded.</summary>
     public long Run { get; init; }
 
-    /// <summary>The new <see cref="MessageStatus.OpenRuns"/>, the failures to add, or the erases.</summary>
+    /// <summary>
+    /// Depending on the action: the new <see cref="MessageStatus.OpenRuns"/>, the number of failures to add,
+    /// or the number of erases.
+    /// </summary>
     public int Count { get; init; }
 
-    /// <summary>The ticks until the next attempt. A run that begins holds its message for so long.</summary>
+    /// <summary>
+    /// The ticks until the next attempt. When a run begins, this is how long it holds its message.
+    /// </summary>
     public long Delay { get; init; }
 
     public string Error { get; init; } = "";
@@ -102,8 +109,8 @@ internal sealed record MessageEdit(MessageAction Action, StoredReminder Message)
 }
 
 /// <summary>
-/// Applies <see cref="MessageEdit"/>s, each by itself. Its <see cref="RemindersChanged"/> counts those that
-/// have had their effect.
+/// Applies <see cref="MessageEdit"/>s, each independently. The reply <see cref="RemindersChanged"/> counts
+/// the edits that took effect.
 /// </summary>
 /// <param name="Edits">The edits.</param>
 /// <param name="NodeTime">As in a claim.</param>
@@ -114,8 +121,8 @@ internal sealed record ChangeMessages(ReadOnlyMemory<byte> Edits, long NodeTime)
 }
 
 /// <summary>Reads a page of the failing and parked messages, in the order of their names.</summary>
-/// <param name="Prefix">The beginning of their names.</param>
-/// <param name="After">The name of the last one of the page before; empty for the first page.</param>
+/// <param name="Prefix">The prefix of their names.</param>
+/// <param name="After">The last name on the previous page; empty for the first page.</param>
 internal sealed record ListTroubled(ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> After = default)
     : JournalQuery<List<StoredReminder>>
 {

@@ -7,18 +7,20 @@ internal enum LaneStep
 {
     None = 0,
 
-    /// <summary>No claim finds it before its turn.</summary>
+    /// <summary>No claim finds the message until the lane invites it.</summary>
     Waiting = 1,
 
-    /// <summary>A claim has taken it from the lane, and its recipient has yet to begin it.</summary>
+    /// <summary>
+    /// A claim has taken the message from the lane, and its recipient has not started it yet.
+    /// </summary>
     Invited = 2,
 
     Running = 3,
 }
 
 /// <summary>
-/// What the journal knows about the attempts of a message or a reminder, from feature level 7 on. One that
-/// succeeds at once never gets a status. Times are ticks.
+/// What the journal knows about the attempts of a message or a reminder, from feature level 7 on. A message
+/// that succeeds at its first attempt never gets a status. Times are ticks.
 /// </summary>
 internal sealed record MessageStatus
 {
@@ -30,7 +32,9 @@ internal sealed record MessageStatus
     /// <summary>The <see cref="OpenRuns"/> of a run after a claim without an outcome.</summary>
     public const int RepeatedRun = 2;
 
-    /// <summary>The <see cref="OpenRuns"/> of a run with no other message beside it.</summary>
+    /// <summary>
+    /// The <see cref="OpenRuns"/> of a run during which its instance runs no other message.
+    /// </summary>
     public const int RunAlone = 3;
 
     public static readonly MessageStatus None = new();
@@ -45,18 +49,20 @@ internal sealed record MessageStatus
 
     public bool IsParked { get; init; }
 
-    /// <summary>The number of its claims at its last outcome. Each later claim has none yet.</summary>
+    /// <summary>
+    /// The number of claims when the last outcome was recorded. Later claims have no outcome yet.
+    /// </summary>
     public int SettledClaims { get; init; }
 
-    /// <summary>Counts the runs in a row that have begun, and have not reported their end.</summary>
+    /// <summary>The number of consecutive runs that started and never reported their end.</summary>
     public int OpenRuns { get; init; }
 
     /// <summary>The random number of the last of those runs; 0 without one.</summary>
     public long Run { get; init; }
 
     /// <summary>
-    /// No run begins before a claim has seen the leader's clock pass this time, because a run is open, or
-    /// because the handler has asked for it. 0 if nothing holds the message back.
+    /// No run starts until a claim sees the leader's clock pass this time. It is set while a run is open, or
+    /// if the handler has asked for a delay. 0 if nothing holds the message back.
     /// </summary>
     public long HeldUntil { get; init; }
 
@@ -68,7 +74,7 @@ internal sealed record MessageStatus
     /// <summary>Orders the messages of a lane.</summary>
     public long Turn { get; init; }
 
-    /// <summary>Whether its class is paused. Only answers to its recipient have this.</summary>
+    /// <summary>Whether its class is paused. It is only set in answers to its recipient.</summary>
     public bool IsPaused { get; init; }
 
     /// <summary>
@@ -82,10 +88,12 @@ internal sealed record MessageStatus
     /// <summary>Whether an operator should look at it.</summary>
     public bool IsTroubled => IsParked || IsFailing;
 
-    /// <summary>Whether a copy of the journal takes a part of it along.</summary>
+    /// <summary>Whether a copy of the journal includes part of this status.</summary>
     public bool IsCopied => IsTroubled || ParkedAtErase > 0;
 
-    /// <summary>Whether an operator, a limit or its handler makes it wait, so that it is not late.</summary>
+    /// <summary>
+    /// Whether an operator, a limit or its handler delays the message on purpose, so that it is not overdue.
+    /// </summary>
     public bool IsKeptWaiting => IsParked || IsPaused || HeldUntil > 0 || Step != LaneStep.None;
 
     public bool MayBegin => !IsParked && HeldUntil == 0 && Step != LaneStep.Waiting;
@@ -115,7 +123,7 @@ internal sealed record MessageStatus
     /// <summary>Frees its place in a lane, and ends its hold.</summary>
     public MessageStatus Released() => this with { HeldUntil = 0, Step = LaneStep.None, Lane = "", Turn = 0 };
 
-    /// <summary>Whether it has only the part that a copy of the journal takes along.</summary>
+    /// <summary>Whether only those members are set that a copy of the journal includes.</summary>
     public bool IsImportable(long nextAttempt) =>
         IsCopied && (!IsParked || nextAttempt == StoredReminder.TicksMax)
         && this with { Failures = 0, Error = "", ErrorTime = 0, IsParked = false, ParkedAtErase = 0 } == None;

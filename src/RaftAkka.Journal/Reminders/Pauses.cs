@@ -18,7 +18,9 @@ internal enum PauseCause
 /// <summary>The deliveries that an operator or a restore has paused.</summary>
 /// <param name="IsAll">Whether all queues and projections are paused.</param>
 /// <param name="Classes">The names of the queues with a pause of their own, without their slashes.</param>
-/// <param name="Projections">Those that the pause of all has paused, and that its end resumes.</param>
+/// <param name="Projections">
+/// The projections that the global pause has paused. They resume when it ends.
+/// </param>
 internal sealed record Pauses(bool IsAll, IReadOnlyList<string> Classes, IReadOnlyList<string> Projections)
 {
     public static readonly Pauses None = new(IsAll: false, [], []);
@@ -31,7 +33,7 @@ internal sealed record Pauses(bool IsAll, IReadOnlyList<string> Classes, IReadOn
 
     public static Pauses ReadFrom(IStateReader view) => view.Find(Key) is { } stored ? Decode(stored) : None;
 
-    /// <exception cref="InvalidDataException">The bytes are no pauses.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not valid pauses.</exception>
     public static Pauses Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);

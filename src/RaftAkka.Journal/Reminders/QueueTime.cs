@@ -1,12 +1,13 @@
 namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>The time of a command that claims or postpones reminders, in ticks.</summary>
-/// <param name="OfNode">The time of its sender.</param>
-/// <param name="OfLeader">Its time in the log, or the time that a test has set.</param>
+/// <param name="OfNode">The time on the sender's clock.</param>
+/// <param name="OfLeader">The command's time in the log, or the time that a test has set.</param>
 internal readonly record struct QueueTime(long OfNode, long OfLeader)
 {
     /// <summary>
-    /// With the earlier clock, one that jumps ahead neither fires a reminder nor strands its retry.
+    /// Uses the earlier clock, so that a clock that jumps ahead neither fires a reminder early nor schedules
+    /// its retry far in the future.
     /// </summary>
     public long Now => Math.Min(OfNode, OfLeader);
 

@@ -34,7 +34,8 @@ internal sealed class ReminderCommands(
         // The first write of a repeated command may itself have filled the queue.
         if (Refusal(edits) is { } refusal && !events.IsRepeated(write)) return refusal;
 
-        // Entries from before feature level 7 have stored their events in any case, and must replay so.
+        // Log entries from before feature level 7 stored their events unconditionally, and must replay the
+        // same way.
         var isLate = counters.HasCatalog
             && edits.Exists(edit => edit.Action == ReminderAction.Acknowledge && !IsPending(edit.Reminder));
         var written = events.Write(write, isLate ? new MessageNotPending() : null);
@@ -51,7 +52,7 @@ internal sealed class ReminderCommands(
         foreach (var edit in edits) Apply(edit, writer, now);
     }
 
-    /// <summary>Applies edits that have no refusal, and that belong to no id.</summary>
+    /// <summary>Applies edits that belong to no id. They must have passed the check for a refusal.</summary>
     public void ApplyWithoutWriter(List<ReminderEdit> edits, long now)
     {
         foreach (var edit in edits) Apply(edit, writer: 0, now);
@@ -134,12 +135,12 @@ internal sealed class ReminderCommands(
         return null;
     }
 
-    // Up to a third, so that reminders that have failed together do not come back together. The golden ratio
-    // spreads consecutive serials evenly.
+    // Adds up to a third of the back-off, so that reminders that failed together are not retried together.
+    // The golden ratio spreads consecutive serials evenly.
     private static Int128 JitterOf(Int128 backoff, long serial) =>
         (backoff / 3 * unchecked((uint)serial * 0x9E3779B9)) >> 32;
 
-    // The lanes take turns, and leave half of a claim to the other reminders. Returns the bytes.
+    // Serves the lanes round-robin, and leaves half of the claim to other reminders. Returns the bytes used.
     private int Invite(
         ReminderQueue queue, QueueTime time, long timeout, long countMax, List<QueuePosition> positions)
     {
@@ -221,8 +222,8 @@ internal sealed class ReminderCommands(
         table.Put(old, reminder, writer);
     }
 
-    // The next time follows the last claim, so the times that passed in an outage are skipped. The identity
-    // counts those too, or a time after a restore would get the identity of a lost one.
+    // The next due time comes after the last claim, so occurrences missed in an outage are skipped. The
+    // identity counts them too. Otherwise an occurrence after a restore would get the identity of a lost one.
     private void Acknowledge(ReminderRow old)
     {
         var (due, interval) = (old.Reminder.Due, old.Reminder.Interval);

@@ -51,7 +51,7 @@ internal sealed record ReminderEdit(
         is ReminderAction.ScheduleKnown or ReminderAction.ScheduleKnownUnlessExists
         or ReminderAction.ScheduleInLane;
 
-    /// <summary>The same for a message that waits in its lane from the start, if it has a limit.</summary>
+    /// <summary>Returns an edit that puts the message straight into its lane, if it has a limit.</summary>
     public ReminderEdit InLane(Pace? pace) => pace is not null && AddsQueue
         ? this with { Action = ReminderAction.ScheduleInLane, Pace = pace }
         : this;

@@ -13,11 +13,13 @@ internal sealed class ReminderQueue(string name)
 
     public long Count { get; set; }
 
-    /// <summary>Each place in the order gets the next number, which orders those of one time.</summary>
+    /// <summary>
+    /// Each entry in the queue gets the next serial, which orders entries with the same time.
+    /// </summary>
     public long LastSerial { get; set; }
 
     /// <summary>
-    /// No reminder lies before it. The engine skips deleted keys slowly, so claims begin here.
+    /// No reminder sorts before this position. The engine skips deleted keys slowly, so claims begin here.
     /// </summary>
     public (long Time, long Serial) First { get; set; } = Empty;
 
@@ -41,7 +43,7 @@ internal sealed class ReminderQueue(string name)
         return queue;
     }
 
-    /// <summary>Before feature level 7, it ends after <see cref="First"/>.</summary>
+    /// <summary>Before feature level 7, the record ends after <see cref="First"/>.</summary>
     public Packer WriteTo(Packer fields)
     {
         fields.Number(Count).Number(LastSerial).Number(First.Time).Number(First.Serial);
@@ -52,7 +54,10 @@ internal sealed class ReminderQueue(string name)
 
     public Lane? FindLane(string lane) => Lanes.Find(one => one.Pace.Name == lane);
 
-    /// <summary>Moves <see cref="First"/> forward, so that a claim comes when a lane can invite.</summary>
+    /// <summary>
+    /// Moves <see cref="First"/> to an earlier time, so that the next claim happens when a lane can invite a
+    /// message.
+    /// </summary>
     public void CallClaimForLanes()
     {
         foreach (var lane in Lanes)

@@ -48,7 +48,9 @@ internal static class ReminderReads
         return page.Reminders;
     }
 
-    /// <summary>Whether it waits on purpose, or behind a message of its sender that does.</summary>
+    /// <summary>
+    /// Whether the reminder is delayed on purpose, or is behind a delayed message from the same sender.
+    /// </summary>
     public static bool IsKeptWaiting(IStateReader view, StoredReminder reminder)
     {
         if (reminder.Status is { IsKeptWaiting: true }) return true;
@@ -90,7 +92,9 @@ internal static class ReminderReads
         }
     }
 
-    /// <summary>Null if the first step of an erase has removed it.</summary>
+    /// <summary>
+    /// Returns the reminder with its writer's id; null if the first step of an erase has removed it.
+    /// </summary>
     public static StoredReminder? WithWriter(IStateReader view, ReminderRow row)
     {
         if (ErasedRecipients.Covers(view, row)) return null;

@@ -16,7 +16,7 @@ internal sealed record RemindersClaimed(long First, long LeaderTime, IReadOnlyLi
 /// <summary>Where a claim has put a reminder in its queue. Any change of the reminder moves it.</summary>
 internal readonly record struct QueuePosition(long Time, long Serial);
 
-/// <summary>A write is about a reminder that is acknowledged, canceled or replaced.</summary>
+/// <summary>A write refers to a reminder that is already acknowledged, canceled or replaced.</summary>
 internal sealed record MessageNotPending : JournalRefusal;
 
 /// <summary>No node has had the recipients of a queue.</summary>

@@ -97,8 +97,8 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
     }
 
     /// <summary>
-    /// Deletes the row of an erased writer, unless it <see cref="Survives"/>. It then loses its writer and
-    /// its error, but keeps its position, which a claim may have named.
+    /// Deletes the row of an erased writer, unless it <see cref="Survives"/>. A surviving row loses its
+    /// writer and its error, but keeps its position, which a claim may refer to.
     /// </summary>
     /// <returns>The row that remains.</returns>
     public ReminderRow? DeleteOrDetach(ReminderRow old)

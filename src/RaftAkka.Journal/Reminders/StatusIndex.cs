@@ -4,7 +4,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>Keeps the keys and the counts that follow from each <see cref="MessageStatus"/>.</summary>
+/// <summary>
+/// Maintains the index keys and the counts that are derived from each <see cref="MessageStatus"/>.
+/// </summary>
 /// <remarks>
 /// <code>
 /// Mp                  the paused deliveries                               (Pauses)
@@ -27,7 +29,9 @@ internal static class StatusIndex
         ];
     }
 
-    /// <summary>Call it when a reminder is stored or deleted. A status in a lane needs that lane.</summary>
+    /// <summary>
+    /// Call it when a reminder is stored or deleted. If the status names a lane, that lane must exist.
+    /// </summary>
     public static void Replace(
         IStateWriter state, ReminderQueue queue, byte[] name, MessageStatus? old, MessageStatus? next)
     {

@@ -23,8 +23,9 @@ internal sealed record StoredReminder(string Recipient, string Key)
     public long Token { get; init; }
 
     /// <summary>
-    /// Its idempotency key, which follows from its cause. It is null unless a decision has scheduled it,
-    /// or a projection has sent it, at level 7. A restore repeats it, so it never stands in for the token.
+    /// Its idempotency key, which is derived from its cause. It is null unless a decision has scheduled it,
+    /// or a projection has sent it, at level 7. The same identity can occur again after a restore, so it
+    /// cannot replace the token.
     /// </summary>
     public UInt128? Identity { get; init; }
 
@@ -54,7 +55,7 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// </summary>
     public byte[] Trace { get; init; } = [];
 
-    /// <summary>Null while it has only been claimed, and always before feature level 7.</summary>
+    /// <summary>Null if nothing but claims has happened to it, and always before feature level 7.</summary>
     public MessageStatus? Status { get; init; }
 
     /// <summary>Whether it has a part that only feature level 7 knows, and only an import may send.</summary>
@@ -74,7 +75,10 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>The id that has sent or scheduled it, even if that id is erased.</summary>
     public string? Sender => Writer ?? MessageKeys.SenderOf(Key);
 
-    /// <summary>The same after its sender's erase. An error may quote that sender's data.</summary>
+    /// <summary>
+    /// Returns it without its error, for use after its sender's erase. The error may quote that sender's
+    /// data.
+    /// </summary>
     public StoredReminder WithoutError()
     {
         if (Status?.Error == MessageCommands.ErasedError) return this;
@@ -96,7 +100,9 @@ internal sealed record StoredReminder(string Recipient, string Key)
     }
 
     /// <param name="fields">The bytes.</param>
-    /// <param name="mayHaveStatus">Only answers and imports have one, or an identity.</param>
+    /// <param name="mayHaveStatus">
+    /// Whether a status or an identity is allowed. Only answers and imports have them.
+    /// </param>
     public static StoredReminder Read(ref Unpacker fields, bool mayHaveStatus = true)
     {
         var recipient = Text(ref fields, JournalLimits.ReminderNameBytesMax);

@@ -95,7 +95,9 @@ internal sealed class SnapshotCommands
         return Done.Instance;
     }
 
-    /// <summary>Lets a snapshot follow its event, which has just become the id's last one.</summary>
+    /// <summary>
+    /// Moves a snapshot to the new number of its event, which has just become the id's last event.
+    /// </summary>
     public void Renumber(KnownId id, long former)
     {
         var keys = new Keys(stackalloc byte[Keys.ShortBytes]);

@@ -12,8 +12,8 @@ internal readonly record struct AggregateHead(long Revision, long DecidedThrough
     public const long DefaultRetention = TimeSpan.TicksPerDay;
 
     /// <summary>
-    /// The ticks for which its last write has kept outcomes, and for which an erase keeps hashes of its keys.
-    /// Null for the default, before feature level 7, and after an import.
+    /// How long the last write kept its outcomes, in ticks. An erase keeps the hashes of the id's keys for
+    /// the same time. Null for the default, before feature level 7, and after an import.
     /// </summary>
     public long? Retention { get; init => field = value == DefaultRetention ? null : value; }
 

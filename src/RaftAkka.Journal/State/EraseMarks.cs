@@ -4,10 +4,10 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.State;
 
-/// <summary>What remains of an erased id. An id that was never erased has the default.</summary>
+/// <summary>What remains of an erased id. An id that was never erased has the default value.</summary>
 /// <param name="Offset">The offset of its last erase.</param>
 /// <param name="Erases">
-/// How often it was erased. An erase before feature level 7 changes neither this nor the following numbers.
+/// How often it was erased. An erase before feature level 7 changes neither this nor the next two parameters.
 /// </param>
 /// <param name="Revision">Its last <see cref="AggregateHead.Revision"/>; 0 for a plain actor.</param>
 /// <param name="SequenceNr">The number of its aggregate's last event; 0 for a plain actor.</param>
@@ -46,7 +46,7 @@ internal static class EraseMarks
     public static EraseMark Find(IStateReader view, ReadOnlySpan<byte> id) =>
         view.Find(KeyOf(id)) is { } stored ? EraseMark.Decode(stored) : default;
 
-    /// <summary>The marks in the order of their hashes, after one of those.</summary>
+    /// <summary>Scans the marks in the order of their hashes, after a given hash.</summary>
     public static IStateCursor ScanAfter(IStateReader view, ReadOnlySpan<byte> hash) =>
         view.Scan([.. KeyOfHash(hash), 0], "Z"u8);
 

@@ -101,7 +101,10 @@ internal sealed class IdTable(
         return known;
     }
 
-    /// <summary>Call it when marks of erases are stored without an erase.</summary>
+    /// <summary>
+    /// Clears the cached erase offsets. Call it when erase marks are stored without an erase, as by an
+    /// import.
+    /// </summary>
     public void ForgetErases()
     {
         foreach (var known in _young.Dictionary.Values.Concat(_old.Dictionary.Values)) known.ErasedAt = null;

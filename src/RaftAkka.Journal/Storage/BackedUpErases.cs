@@ -11,7 +11,7 @@ namespace RaftAkka.Persistence.Storage;
 /// <summary>Finds the erases in a backed-up log. <see cref="LaterErases"/> creates it by its name.</summary>
 internal sealed class BackedUpErases : IJournalErases
 {
-    // The data of a command begins with one of these.
+    // The first field of a command's data is one of these tags.
     private const int EraseTag = 0, HashesTag = 1;
 
     private const int HashesMax = 1000;
@@ -44,9 +44,9 @@ internal sealed class BackedUpErases : IJournalErases
 
     public IDiskStateMachine CreateMachine() => new JournalMachine();
 
-    // The restored state lacks the keys of the lost commands, whose retries would bring erased data back.
-    // A hash does not reveal its id, so this copies all of them. That is safe, because each belongs to an
-    // erase that the restored state has or repeats.
+    // The restored state lacks the keys of the lost commands, whose retries would bring erased data back. A
+    // hash does not reveal its id, so this method copies all hashes. That is safe, because each one belongs
+    // to an erase that the restored state has or repeats.
     public List<byte[]> Describe(List<RequestedErase> erases, IStateReader later) =>
     [
         .. erases.Select(erase => Encode(erase, later)),

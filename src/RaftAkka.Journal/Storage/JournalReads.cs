@@ -71,7 +71,7 @@ internal static class JournalReads
         };
     }
 
-    /// <summary>Fails a query whose position lies in a gap.</summary>
+    /// <summary>Throws if the query's position lies in a gap of lost offsets.</summary>
     /// <exception cref="InvalidDataException">The sender has seen lost events.</exception>
     public static void RequireNoLoss(JournalRequest request, Gaps end)
     {

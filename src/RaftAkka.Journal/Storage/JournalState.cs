@@ -165,7 +165,8 @@ internal sealed class JournalState
 
         return command switch
         {
-            // An import brings the marks of erases before the snapshots, which may be ahead of their events.
+            // An import stores the erase marks before the snapshots, and a snapshot may be ahead of its
+            // events. So skip the erase checks.
             StageChunk or StoreSnapshot when _importLock.IsHeld && Counters.HasCatalog => null,
             ImportMarks when !_importLock.IsHeld => new NotImporting(),
             WriteEvents write when _erasures.HasErased(write.Id.Span, write.Known) => new WriterConflict(0),

@@ -40,7 +40,7 @@ internal sealed class PauseCommands(
         return Done.Instance;
     }
 
-    /// <summary>A projection that is added during the pause of all begins paused.</summary>
+    /// <summary>A projection that is registered during a global pause starts paused.</summary>
     public JournalReply Register(RegisterProjection register, long now)
     {
         var isNew = table.Find(register.Name.Span) is null;
@@ -49,7 +49,7 @@ internal sealed class PauseCommands(
         return reply;
     }
 
-    /// <summary>A projection's own pause outlasts the pause of all, also if it begins later.</summary>
+    /// <summary>A projection's own pause outlasts the global pause, even if it starts later.</summary>
     public JournalReply Pause(PauseProjection pause, long now)
     {
         var (name, pauses) = (Encoding.UTF8.GetString(pause.Name.Span), reminders.Pauses);

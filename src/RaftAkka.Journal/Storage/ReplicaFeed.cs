@@ -31,7 +31,9 @@ internal sealed class ReplicaFeed
 {
     private volatile IReplicaWatcher? _watcher;
 
-    /// <summary>A view has each change of which the watcher has heard before.</summary>
+    /// <summary>
+    /// Any view that is opened after the watcher was notified of a change includes that change.
+    /// </summary>
     public ReplicaViews Views { get; } = new();
 
     public void Watch(IReplicaWatcher watcher) => _watcher = watcher;

@@ -5,13 +5,13 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Storage;
 
 /// <summary>
-/// Reads the state of this process's server on the calling thread. An answer is committed, but may be
-/// outdated. Each read has a view of its own, and closes it before it returns, because an open view would
-/// keep a purge from ending. Thread-safe.
+/// Reads the state of this process's server on the calling thread. An answer shows committed data, but may be
+/// stale. Each read opens its own view, and closes it before it returns, because an open view would block a
+/// purge. Thread-safe.
 /// </summary>
 internal sealed class ReplicaViews
 {
-    /// <summary>A disk that hangs blocks no more of the application's threads than this.</summary>
+    /// <summary>A hung disk blocks at most this many of the application's threads.</summary>
     public static readonly int ReadersMax = Math.Max(4, Environment.ProcessorCount);
 
     private volatile Func<IStateView?>? _tryOpen;
@@ -27,7 +27,7 @@ internal sealed class ReplicaViews
     /// <summary>Call it before a view can show the new state.</summary>
     public void OnReplaced() => Interlocked.Increment(ref _epoch);
 
-    /// <returns>Null if the replica cannot answer now, or has left the epoch.</returns>
+    /// <returns>Null if the replica cannot answer now, or its epoch has changed.</returns>
     public HistoryStart? TryReadStart(long epoch, byte[] id) => TryRead(epoch, id, DecisionReads.StartOf);
 
     /// <inheritdoc cref="TryReadStart"/>
@@ -45,7 +45,8 @@ internal sealed class ReplicaViews
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
-            // The view has told its server of a failed disk. The leader answers, or gives the reason.
+            // The view has already reported a disk failure to its server. Fall back to the leader, which
+            // answers or returns the error.
             return null;
         }
         finally

@@ -8,11 +8,11 @@ namespace RaftAkka.Persistence.Views;
 
 /// <summary>
 /// The skips of all views. Each change raises <see cref="ViewMarks.SkipRevision"/>, which every page of a
-/// view carries. So a copy knows whether the skips that it has read are those of its page.
+/// view carries. So a copy can tell whether its cached skips match the page.
 /// </summary>
 internal sealed class SkipTable(IStateWriter state)
 {
-    /// <summary>Of all views together. An erase looks at each of them.</summary>
+    /// <summary>The limit for all views together, because an erase scans every skip.</summary>
     public const int SkipsMax = 1000;
 
     public static PairPage List(ListSkips query, IStateReader view, Packer items)
@@ -52,7 +52,7 @@ internal sealed class SkipTable(IStateWriter state)
             return new SkipRefused(SkipObstacle.IsErase);
         if (FindEvent(state, command.Offset) is not { } record) return new SkipRefused(SkipObstacle.NoEvent);
 
-        // The skip would outlast that erase, and cover the events of the id's successor.
+        // The skip would outlast the erase, and would cover the events that the id stores after it is reused.
         EventFields.OfRecord(record, out var id);
         if (EraseMarks.OffsetOf(state, id) > command.Offset) return new SkipRefused(SkipObstacle.IsErased);
 
@@ -95,7 +95,9 @@ internal sealed class SkipTable(IStateWriter state)
     public void RemoveOfView(ReadOnlyMemory<byte> name) =>
         Remove(All().Where(one => name.Span.SequenceEqual(ViewKeys.Split(one.Key).Name)));
 
-    /// <summary>Call it after a loss, which has given the events after an offset other offsets.</summary>
+    /// <summary>
+    /// Call it after a data loss, which has moved the events after an offset to new offsets.
+    /// </summary>
     public void RemoveAfter(long offset) => Remove(All().Where(one => Keys.Position(one.Key) > offset));
 
     private static byte[] KeyOf(ReadOnlySpan<byte> name, long offset) =>
@@ -107,7 +109,8 @@ internal sealed class SkipTable(IStateWriter state)
 
     private ViewSkip? Find(byte[] key) => state.Find(key) is { } stored ? ViewSkip.Decode(stored) : null;
 
-    // Only a rollback would still use a skip whose event the latest code handles.
+    // Evicts the oldest skip whose event the latest code handles. Only a rollback would still use such a
+    // skip.
     private bool TryMakeSpace()
     {
         var all = All();

@@ -36,13 +36,15 @@ internal sealed record RemoveView(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte
     : NamedViewCommand(Name);
 
 /// <summary>
-/// An operator lets a view skip an event. A duplicate also applies to the copies that have got stuck at it
-/// since. No command takes <paramref name="CoversLater"/> back.
+/// An operator lets a view skip an event. Repeating the command also applies it to copies that have got stuck
+/// at the event since. No command resets <paramref name="CoversLater"/>.
 /// </summary>
 internal sealed record SkipViewEvent(ReadOnlyMemory<byte> Name, long Offset, bool CoversLater)
     : NamedViewCommand(Name);
 
-/// <summary>What a copy has found at an event that it may skip. The numbers are part of the format.</summary>
+/// <summary>
+/// What happened when a copy tried an event that it may skip. The numbers are part of the format.
+/// </summary>
 internal enum SkipOutcome
 {
     Handled = 0,
@@ -53,7 +55,7 @@ internal enum SkipOutcome
 }
 
 /// <summary>
-/// A copy decides whether its code uses a skip. The first decision stands, unless the outcome is
+/// Records whether a copy's code version uses a skip. The first decision wins, unless the outcome is
 /// <see cref="SkipOutcome.Ordered"/>.
 /// </summary>
 internal sealed record DecideSkip(ReadOnlyMemory<byte> Name, long Offset, string Code, SkipOutcome Outcome)

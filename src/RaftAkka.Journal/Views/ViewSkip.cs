@@ -2,20 +2,25 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Views;
 
-/// <summary>What one code of a view does with an event that an operator has skipped.</summary>
-/// <param name="Code">The fingerprint of all that decides the view's rows.</param>
+/// <summary>What one code version of a view does with an event that an operator has skipped.</summary>
+/// <param name="Code">The fingerprint of everything that determines the view's rows.</param>
 /// <param name="Skips">False if that code handles the event.</param>
 internal readonly record struct SkipDecision(string Code, bool Skips);
 
 /// <summary>
-/// An operator's permission for a view to skip one event. The copies with one code share a decision whether
-/// to use it, so they have the same rows. It has neither the id nor an error, and an erase removes it.
+/// An operator's permission for a view to skip one event. All copies with the same code version share one
+/// decision whether to use it, so they have the same rows. The record contains neither the id nor an error,
+/// and an erase removes it.
 /// </summary>
 /// <param name="IdHash">The <see cref="ViewKeys.HashOf"/> of the event's id.</param>
 /// <param name="Ticks">The leader's time at the operator's last command.</param>
 /// <param name="Orders">The number of those commands.</param>
-/// <param name="CoversLater">Whether a code that skips the event also skips the id's later events.</param>
-/// <param name="Decisions">The last one is of the code that has started last.</param>
+/// <param name="CoversLater">
+/// Whether a code version that skips the event also skips the id's later events.
+/// </param>
+/// <param name="Decisions">
+/// One for each code version. The last belongs to the version that started most recently.
+/// </param>
 internal sealed record ViewSkip(
     byte[] IdHash, long Ticks, long Orders, bool CoversLater, IReadOnlyList<SkipDecision> Decisions)
 {
@@ -23,10 +28,10 @@ internal sealed record ViewSkip(
 
     public const int CodeLengthMax = 32;
 
-    /// <summary>Whether the latest code skips the event; null until a copy has got to it.</summary>
+    /// <summary>Whether the latest code skips the event; null until a copy has reached it.</summary>
     public bool? IsUsed => Decisions is [.., var last] ? last.Skips : null;
 
-    /// <exception cref="InvalidDataException">The bytes are no skip.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid skip.</exception>
     public static ViewSkip Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);

@@ -122,7 +122,8 @@ internal static class AnswerCodec
 
     public static byte[] Encode(QueueStart start) => new ReplyFrame(ReplyCode.Done, start.First).Encode();
 
-    // The revision shares the verdict's number, because 0.8.0 takes an unknown verdict for a valid file.
+    // The revision is packed into the verdict's field, because 0.8.0 treats an unknown verdict as a valid
+    // file.
     public static byte[] Encode(ViewPage page)
     {
         using var fields = new Packer();

@@ -8,8 +8,8 @@ namespace RaftAkka.Persistence.Wire;
 /// <summary>Converts the answers to the aggregates' queries to and from their frozen bytes.</summary>
 internal static class DecisionAnswers
 {
-    // The gaps end a status, so it can get no further field. An id without events has no key of an entity,
-    // which leaves this list free as a flag. A client of 0.8.0 that has asked for no keys ignores it.
+    // A status ends with its gaps, so no field can be appended. An id without events cannot have an entity's
+    // key, so this list can serve as a flag. A client of 0.8.0 that has asked for no keys ignores it.
     private static readonly UsedKey?[] OnlySnapshotsMark = [new(Fingerprint: null, Outcome: null)];
 
     private enum KeyCode
@@ -74,7 +74,8 @@ internal static class DecisionAnswers
         return new KeyPage(new ExportKeys(fields.Number(), fields.BytesOf(bytes)), fields.RestOf(bytes));
     }
 
-    // No revision is negative, so the inverted count tells a client that this precedes the status.
+    // A revision is never negative, so the inverted count tells a client that a numbering precedes the
+    // status.
     private static void Write(Packer fields, Numbering numbering)
     {
         fields.Number(~numbering.Erases).Number(numbering.Skipped.Count);

@@ -87,7 +87,9 @@ internal static class EffectCodec
         return fields.Bytes(list.Written).Raw(Encode(effects)).ToArray();
     }
 
-    /// <exception cref="InvalidDataException">The list is invalid, or does not fit the store.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The list is invalid, or does not match the command's offset and effects.
+    /// </exception>
     public static StoreOffset DecodeListed(in RequestFrame frame)
     {
         var fields = new Unpacker(frame.Data.Span);

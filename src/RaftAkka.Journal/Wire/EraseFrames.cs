@@ -6,7 +6,8 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>
-/// The frozen bytes of the erases of feature level 7. They share a kind, and their data begins with a form.
+/// The frozen bytes of the erases of feature level 7. They share one frame kind, and the first byte of their
+/// data tells them apart.
 /// </summary>
 internal static class EraseFrames
 {

@@ -151,7 +151,8 @@ internal static class ReplyCodec
 
         WriterConflict conflict => new(ReplyCode.Conflict, conflict.Highest),
 
-        // An instance of 0.8.0 reads it as a conflict of writers, or as used-up numbers, and stops too.
+        // An instance of 0.8.0 reads this reply as a writer conflict, or as used-up sequence numbers, and
+        // stops too.
         IdOfAggregate taken => new(ReplyCode.Conflict, taken.Highest, N2: 1, taken.Id),
         ImportConflict conflict => new(ReplyCode.Conflict, conflict.After),
         NumbersUsedUp usedUp => new(ReplyCode.Conflict, Data: usedUp.Id),

@@ -127,7 +127,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
 
     public const byte LevelOfHeaders = 6;
 
-    /// <summary>The level of all that release 0.9.0 adds.</summary>
+    /// <summary>The level of everything that release 0.9.0 adds.</summary>
     public const byte LevelOfCatalog = 7;
 
     private const byte LevelOfCommandIds = 4;
