@@ -15,7 +15,7 @@ internal sealed class CatalogVerbs(ToolConsole console)
     private const string Statuses = " Exit status 0: done; 1: the journal has no catalog; 2: wrong usage; "
         + "3: no answer; 4: not permitted.";
 
-    // A shape or the list of builds would fill the screen.
+    // Limits each shown value, because a shape or the list of builds would fill the screen.
     private const int ShownBytesMax = 200;
 
     private readonly Argument<string> _code = new("CODE")
@@ -42,7 +42,7 @@ internal sealed class CatalogVerbs(ToolConsole console)
             "raftakka-journal catalog --seed 127.0.0.1:4051") { accept }.ReadingJournal(console, ListAsync);
     }
 
-    // The listing would get those options, and the acceptance would go to the default cluster.
+    // Options before 'accept' would apply to the listing, and the acceptance would go to the default cluster.
     private static void RequireOwnOptions(CommandResult accept)
     {
         if (((CommandResult)accept.Parent!).Children.Any(child => child is OptionResult { Implicit: false }))

@@ -4,8 +4,10 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>Narrows <c>ids</c> and <c>events</c>. The tool reads all, and applies it itself.</summary>
-/// <param name="prefix">The beginning of the persistence ids; empty for all.</param>
+/// <summary>
+/// Filters the output of <c>ids</c> and <c>events</c>. The tool reads everything, and filters on the client.
+/// </summary>
+/// <param name="prefix">The prefix of the persistence ids; empty for all.</param>
 /// <param name="types">The types of the events; none for all.</param>
 internal sealed class EventFilter(string prefix, string[] types)
 {

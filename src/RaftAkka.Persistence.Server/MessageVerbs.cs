@@ -114,7 +114,7 @@ internal sealed class MessageVerbs(ToolConsole console)
         return text ?? "";
     }
 
-    // A shard type is written with a slash for the verb 'reminders'.
+    // Accepts a trailing slash, because the verb 'reminders' writes a shard type that way.
     private static string? ClassOf(string? text) =>
         text is null ? null
         : Checked(text, "class").Split('/') is [not "" and var name, .. var rest] && rest is [] or [""] ? name
@@ -238,7 +238,7 @@ internal sealed class MessageVerbs(ToolConsole console)
         return ExitCode.Done;
     }
 
-    // The output is the last copy of the message.
+    // Prints the whole message, because this output is its only remaining copy.
     private async Task<int> DropAsync(VerbRun run, string recipient, string key)
     {
         var dropped = await ClientOf(run).DropAsync(recipient, key, run.Stop)
@@ -285,7 +285,8 @@ internal sealed class MessageVerbs(ToolConsole console)
         }
         catch (RaftClientException) when (!run.Stop.IsCancellationRequested)
         {
-            // The command has done its work, and a role that is limited to some names may not ask this.
+            // The command has already succeeded, and a role that is limited to some names may not read the
+            // status.
         }
 
         if (status.IsAllPaused)
@@ -299,7 +300,7 @@ internal sealed class MessageVerbs(ToolConsole console)
         return status;
     }
 
-    // A list's escapes would break the commands in the text.
+    // Prints the text unescaped, because escapes would break the commands in it.
     private void Write(VerbRun run, object json, string text) =>
         console.Out.WriteLine(run.IsJson ? run.Format(json) : text);
 }

@@ -33,7 +33,7 @@ internal sealed class RestoredBackup : IDisposable
 
     public void Dispose() => _copy.Delete(recursive: true);
 
-    // A file under a new name has no note, and is always paused.
+    // A backup file that was restored under a new name has no restore note, and is always paused.
     private static bool HasOnlyPause(DataReport data)
     {
         using var snapshots =

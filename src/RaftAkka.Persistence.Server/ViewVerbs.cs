@@ -119,7 +119,7 @@ internal sealed class ViewVerbs(ToolConsole console)
         return skips.FindAll(one => one.View == name);
     }
 
-    // A stuck instance asks the journal each second.
+    // A stuck instance polls the journal every second.
     private static async Task<ViewSkip?> AwaitUseAsync(VerbRun run, string name, long offset)
     {
         for (var waited = Stopwatch.StartNew(); ; await Task.Delay(TimeSpan.FromMilliseconds(100), run.Stop))
