@@ -68,7 +68,7 @@ public sealed class RaftPersistence : IExtension
     }
 
     /// <summary>
-    /// Starts a journal unless it runs, and returns the operator's client for its pending messages.
+    /// Starts the journal if necessary, and returns the operator's client for its pending messages.
     /// </summary>
     /// <param name="journalPluginId">The path of the journal's section.</param>
     public MessageClient GetMessages(string journalPluginId = JournalPluginId)
@@ -101,16 +101,19 @@ public sealed class RaftPersistence : IExtension
     /// </remarks>
     /// <returns>Whether the id existed.</returns>
     /// <exception cref="OutcomeUnknownException">The erase may be unfinished. Call again.</exception>
-    /// <exception cref="RaftClientException">Any other one: the erase has removed nothing.</exception>
+    /// <exception cref="RaftClientException">
+    /// For any other client error: the erase has removed nothing.
+    /// </exception>
     public Task<bool> EraseAsync(
         string persistenceId, string journalPluginId = JournalPluginId,
         CancellationToken cancellationToken = default) =>
         EraseAsync(persistenceId, named: null, journalPluginId, cancellationToken);
 
     /// <summary>
-    /// Removes all that was deleted or erased before the call from the files of every server and view, but
-    /// not from backups. Each server rewrites its whole state in turn, while it serves. Safe to repeat. After
-    /// an erase, the journal does this by itself, within its setting <c>purge-within</c>.
+    /// Removes everything that was deleted or erased before the call from the files of every server and view,
+    /// but not from backups. Each server rewrites its whole state in turn, and keeps serving meanwhile. Safe
+    /// to repeat. After an erase, the journal does this automatically, within its setting
+    /// <c>purge-within</c>.
     /// </summary>
     /// <exception cref="PurgeFailedException">The message names what still has the data.</exception>
     /// <exception cref="RaftClientException">No majority answers, or the call is not permitted.</exception>
@@ -135,10 +138,12 @@ public sealed class RaftPersistence : IExtension
     /// <param name="backup">
     /// A backup file, or a backup target: a folder, or <c>s3://bucket/prefix</c>. It is only read.
     /// </param>
-    /// <param name="journalPluginId">The path of the section of the journal that the backup is of.</param>
+    /// <param name="journalPluginId">
+    /// The path of the section of the journal from which the backup was taken.
+    /// </param>
     /// <param name="cancellationToken">Ends the comparison.</param>
     /// <exception cref="InvalidOperationException">
-    /// The release would be refused, and the message is that of the refusal. Or the backup has no catalog.
+    /// The release would be refused, and the message says why. Or the backup has no catalog.
     /// </exception>
     /// <exception cref="FileNotFoundException">There is no such file or folder.</exception>
     public Task CheckReleaseAsync(

@@ -26,8 +26,8 @@ namespace RaftAkka.Persistence;
 /// </summary>
 /// <remarks>
 /// An envelope has the event's tags, and the writer's time in ticks of UTC. A slow consumer holds one page,
-/// of 64 KiB or one event. A query fails if it starts beyond the end, or knows of events that the journal has
-/// lost. No supervision strategy resumes it then.
+/// of 64 KiB or one event. A query fails if it starts beyond the end, or has already seen events that the
+/// journal has lost. No supervision strategy resumes it then.
 /// </remarks>
 public sealed class RaftReadJournal :
     IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery,
@@ -81,8 +81,8 @@ public sealed class RaftReadJournal :
     /// <param name="fromSequenceNr">The number of that event, plus 1.</param>
     /// <param name="toSequenceNr">The highest sequence number, inclusive.</param>
     /// <param name="lastOffset">
-    /// The offset of that event; the stream fails if an erase or a restore has taken it. Pass
-    /// <see cref="NoOffset"/> for a number that cannot be from before either.
+    /// The offset of that event; the stream fails if an erase or a restore has removed it. Pass
+    /// <see cref="NoOffset"/> if the number is known to be newer than any erase or restore.
     /// </param>
     /// <exception cref="ArgumentException">The offset is of another type.</exception>
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(

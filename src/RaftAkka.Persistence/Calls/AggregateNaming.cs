@@ -5,13 +5,18 @@ internal sealed record AggregateNaming(string IdPrefix, string Region)
 {
     private string[] LongerPrefixes { get; init; } = [];
 
-    /// <summary>The same beside other classes. Where prefixes are nested, the longest has an id.</summary>
+    /// <summary>
+    /// Returns this naming, aware of the other classes' prefixes. If prefixes are nested, an id belongs to
+    /// the longest.
+    /// </summary>
     public AggregateNaming Among(IEnumerable<string> prefixes) => this with
     {
         LongerPrefixes = [.. prefixes.Where(one => IsUnder(one, IdPrefix)).OrderBy(one => -one.Length)],
     };
 
-    /// <summary>The prefix of another class that has this id's persistence id; null if none has.</summary>
+    /// <summary>
+    /// The longer prefix of another class that owns this id's persistence id; null if there is none.
+    /// </summary>
     public string? FindLongerPrefix(string id) =>
         Array.Find(LongerPrefixes, prefix => IsUnder(IdPrefix + id, prefix));
 

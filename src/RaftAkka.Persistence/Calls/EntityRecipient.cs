@@ -5,7 +5,7 @@ internal readonly record struct EntityRecipient(string ShardType, string EntityI
 {
     /// <summary>
     /// The entities whose names match a persistence id: <c>order-42</c> suggests the entity <c>42</c> of
-    /// <c>orders</c> or of <c>order</c>. Both parts may have dashes, so each dash gives two.
+    /// <c>orders</c> or of <c>order</c>. Both parts may have dashes, so each dash yields two candidates.
     /// </summary>
     public static IEnumerable<EntityRecipient> CandidatesFor(string persistenceId)
     {

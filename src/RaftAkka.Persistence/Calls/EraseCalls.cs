@@ -11,8 +11,10 @@ internal static class EraseCalls
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(500);
 
     /// <returns>The result of the first step; null if there was nothing to erase.</returns>
-    /// <exception cref="OutcomeUnknownException">The erase may have taken effect, or a part has.</exception>
-    /// <exception cref="RaftClientException">Any other one: nothing is removed.</exception>
+    /// <exception cref="OutcomeUnknownException">
+    /// The erase may have taken effect, in whole or in part.
+    /// </exception>
+    /// <exception cref="RaftClientException">For any other client error: nothing is removed.</exception>
     public static async Task<EraseContinues?> EraseAsync(
         this JournalClient client, byte[] id, CancellationToken token, EraseOptions? options = null)
     {

@@ -8,15 +8,18 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Does in the client what <see cref="EraseWithRecipients"/> does in one step, where that command cannot:
-/// before feature level 7, and if the reminders have a journal of their own.
+/// Does in the client what <see cref="EraseWithRecipients"/> does in one step. It is for the cases where that
+/// command cannot be used: before feature level 7, and if the reminders have a journal of their own.
 /// </summary>
 internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions options)
 {
     private readonly string _text = Encoding.UTF8.GetString(id);
     private long _dropped;
 
-    /// <summary>Whether a reminder may be gone, so that a failure is no longer without effect.</summary>
+    /// <summary>
+    /// Whether reminders may already be canceled, so that a failure can no longer claim to have changed
+    /// nothing.
+    /// </summary>
     public bool HasCanceled { get; private set; }
 
     /// <summary>Cancels a recipient's reminders in another journal, unless a message is pending.</summary>
@@ -33,7 +36,7 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
     /// <summary>Sends <see cref="EraseId"/>, unless a message from or to the id is pending.</summary>
     public async Task<JournalReply> EraseAsync(List<string> recipients, CancellationToken token)
     {
-        // The client may remember rules that a restore has taken back, so an erase always asks.
+        // The client's cached rules may have been undone by a restore, so an erase always adopts them again.
         await client.AdoptRulesAsync(token).ConfigureAwait(false);
         var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
         var isRepeated = status is { Highest: 0, Gaps.ErasedAt: > 0 };

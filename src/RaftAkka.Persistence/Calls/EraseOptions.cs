@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>What the caller of an erase knows about the id, and how long it waits.</summary>
 internal sealed record EraseOptions
 {
-    /// <summary>The id's recipient, if this process has added its class of aggregates.</summary>
+    /// <summary>The id's recipient, if its aggregate class is registered in this process.</summary>
     public string? Aggregate { get; init; }
 
     public NamedRecipient? Named { get; init; }
@@ -13,7 +13,7 @@ internal sealed record EraseOptions
     /// <summary>Whether the erase drops the pending messages to the id, and does not wait for them.</summary>
     public bool DropsMessages { get; init; }
 
-    /// <summary>How long the erase is repeated while a message is pending.</summary>
+    /// <summary>How long the erase is retried while a message is pending.</summary>
     public TimeSpan Timeout { get; init; }
 
     /// <summary>Null unless a handler of the id's own aggregate has called the erase.</summary>
@@ -31,7 +31,7 @@ internal interface IOwnHandler
     /// <summary>The message that it handles; null for a command.</summary>
     StoredReminder? Message { get; }
 
-    /// <summary>Lets the erase take effect with the handler's decision.</summary>
+    /// <summary>Defers the erase, so that it takes effect with the handler's decision.</summary>
     /// <param name="eraseBeforeLevel7">Erases the id before feature level 7; null from then on.</param>
     /// <returns>False if the handler has returned already.</returns>
     bool TryDeferErase(Func<Task>? eraseBeforeLevel7);

@@ -11,7 +11,7 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Finds the names under which an id gets messages and reminders, for its erase.</summary>
 internal static class EraseRecipients
 {
-    /// <returns>Those of the aggregate that has the id; null before feature level 7.</returns>
+    /// <returns>The recipients of the aggregate that owns the id; null before feature level 7.</returns>
     public static async Task<List<string>?> ReadCatalogAsync(
         JournalClient client, byte[] id, CancellationToken token)
     {
@@ -26,8 +26,8 @@ internal static class EraseRecipients
         }
         catch (NotPermittedException)
         {
-            // A leader of 0.8.0 lacks the query, and so permits it to no limited role. If the role lacks the
-            // id, the next call fails, too.
+            // A leader of 0.8.0 does not know the query, and so denies it to every limited role. If the role
+            // has no permission for the id, the next call fails too.
             return null;
         }
     }
@@ -49,7 +49,8 @@ internal static class EraseRecipients
                 foreach (var entity in EntityRecipient.CandidatesFor(text))
                     await RequireNoRemindersAsync(client, id, $"{entity}", token).ConfigureAwait(false);
 
-            // If the id has never existed, it may be mistyped, and an actor of that name keeps its reminders.
+            // If the id has never existed, it may be a typo, so an actor with that name must keep its
+            // reminders.
             if (exists || status.Gaps.ErasedAt > 0) all.Add(text);
         }
 
@@ -60,7 +61,8 @@ internal static class EraseRecipients
     private static bool IsShortEnough(string recipient) =>
         Encoding.UTF8.GetByteCount(recipient) <= JournalLimits.ReminderNameBytesMax;
 
-    // The id's own reminders go with it, for any recipient.
+    // Reminders that the id itself has scheduled do not count: the erase removes them, whatever their
+    // recipient.
     private static async Task RequireNoRemindersAsync(
         JournalClient client, byte[] id, string entity, CancellationToken token)
     {

@@ -5,7 +5,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>Words why an erase has not taken effect, and what helps.</summary>
+/// <summary>Builds the errors that explain why an erase was refused, and what to do.</summary>
 internal static class EraseRefusals
 {
     public static CommandNotAppliedException Of(byte[] id, MessagePending pending)

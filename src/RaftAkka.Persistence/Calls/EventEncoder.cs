@@ -45,7 +45,7 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
             var start = to.Length;
             EventFields.Write(to, next.SequenceNr, tags.Written, content.Raw(payload).Written);
 
-            // Headers count for the size of one event, but not for that of the write.
+            // Headers count towards the size limit of one event, but not towards that of the whole write.
             var size = to.Length - start;
             bytes += size - EventContent.BytesAddedBy(headers);
             if (Math.Max(bytes, size) is > JournalLimits.WriteBytesMax and var most)

@@ -129,7 +129,8 @@ internal sealed class EventReplays(
     }
 
     // Before feature level 7, the erase of an id without events leaves no mark, and frees the numbers of its
-    // snapshot. The rule is that of a StoreSnapshotAhead: no event up to that number may have come since.
+    // snapshot. So, as for StoreSnapshotAhead, no event up to that number may have been stored since the
+    // load.
     private async Task<bool> IsNumberUsedSinceLoadAsync(
         byte[] name, long number, JournalAtLoad atLoad, Page now, CancellationToken token)
     {

@@ -171,7 +171,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                 attached?.RequireSpace(events.Length - start);
                 if (attached is not null) rejections ??= new Exception?[writes.Count];
 
-                // The servers may refuse reminders, and must then store the other writes.
+                // A write with reminders gets its own command, so that a refusal of the reminders does not
+                // fail the other writes.
                 var joins = write.PersistenceId == open.Id && known >= open.Last
                     && events.Length <= SharedBytesMax && (attached ?? open.Attached) is null;
                 if (start > 0 && !joins) Close(start);
@@ -204,7 +205,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     private readonly record struct WriteCommand(
         string Id, long Last, WriteEvents Request, Attached? Attached);
 
-    // The encoded reminders of one write, and that write's place in its call.
+    // The encoded reminders of one write, and that write's index in its call.
     private sealed class Attached(EventWithReminders reminders, int index)
     {
         public int Index => index;

@@ -1,13 +1,13 @@
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>As what a value is stored.</summary>
+/// <summary>The role in which a value is stored.</summary>
 internal enum StoredAs
 {
     Event,
     Message,
 }
 
-/// <summary>Hears of each event and message before its write is sent.</summary>
+/// <summary>Is notified of each event and message before its write is sent.</summary>
 internal interface IWrittenClasses
 {
     /// <param name="role">What the value is.</param>

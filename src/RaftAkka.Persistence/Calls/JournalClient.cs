@@ -35,32 +35,37 @@ internal sealed class JournalClient(
 
     public DeleteGuard Deletes { get; } = new();
 
-    /// <summary>Says why this process must not send a request now; null if it may.</summary>
+    /// <summary>Returns why this process must not send a request now; null if it may.</summary>
     public Func<JournalRequest, string?> Refusal { get; init; } = _ => null;
 
     /// <summary>
-    /// The application's client has this gate, and no request but a ping passes it before the release is
-    /// admitted. So no part of a refused release reads or writes anything.
+    /// Set for the application's client. Every request except a ping waits until the catalog admits the
+    /// release, so no part of a refused release reads or writes anything.
     /// </summary>
     public ReleaseGate? Release { get; init; }
 
-    /// <summary>How long a call waits for a verdict once the journal has answered.</summary>
+    /// <summary>
+    /// How long a call waits for the release to be admitted or refused, once the journal has answered.
+    /// </summary>
     public TimeSpan VerdictTimeout { get; init; } = Timeout.InfiniteTimeSpan;
 
-    /// <summary>Waits for the verdict on the release, or on a reader with a gate of its own.</summary>
-    /// <exception cref="ReleaseRefusedException">It is refused.</exception>
+    /// <summary>
+    /// Waits until the catalog admits or refuses the release, or a reader that has its own gate.
+    /// </summary>
+    /// <exception cref="ReleaseRefusedException">The release or the reader is refused.</exception>
     /// <exception cref="QueryFailedException">There is no verdict; the message says why.</exception>
     public async Task PassAsync(ReleaseGate? gate, CancellationToken token)
     {
         if (gate is null || gate.Admitted.IsCompleted) return;
 
-        // Without a journal there is no verdict, and only a call can tell what is wrong with the journal.
+        // Ping first: an unreachable journal gives no verdict, and only a real call reports what is wrong
+        // with it.
         if (gate.Refusal is null) await QueryAsync(new PingJournal(), token).ConfigureAwait(false);
         await gate.WaitAsync(VerdictTimeout, token).ConfigureAwait(false);
     }
 
     /// <exception cref="CommandNotAppliedException">A command has a <see cref="Refusal"/>.</exception>
-    /// <exception cref="InvalidOperationException">A query has one.</exception>
+    /// <exception cref="InvalidOperationException">A query has a refusal.</exception>
     public void RefuseUnlessAllowed(JournalRequest request)
     {
         if (Refusal(request) is not { } reason) return;
@@ -129,8 +134,12 @@ internal sealed class JournalClient(
         }
     }
 
-    /// <summary>As <see cref="AdoptRulesAsync"/>, for a command that the earlier rules apply, too.</summary>
-    /// <returns>False after a refusal, as by a leader of 0.8.0 that has never heard a member.</returns>
+    /// <summary>
+    /// As <see cref="AdoptRulesAsync"/>, for a command that also works under the earlier rules.
+    /// </summary>
+    /// <returns>
+    /// False after a refusal, such as by a leader of 0.8.0 that has not heard from every member.
+    /// </returns>
     public async Task<bool> TryAdoptRulesAsync(CancellationToken token)
     {
         try
@@ -245,7 +254,7 @@ internal sealed class JournalClient(
             }
             catch (ReleaseRefusedException)
             {
-                // Only that part does not run.
+                // Only the refused part stays stopped, so the command proceeds.
             }
         }
     }

@@ -45,7 +45,7 @@ internal sealed class Payloads(
     /// <param name="plugin">The path of the plugin's section.</param>
     /// <param name="inherited">That section, with Akka's defaults.</param>
     /// <param name="readsBack">Tells the journal's switch; null for a caller that only reads.</param>
-    /// <param name="written">Hears of the classes that the caller stores.</param>
+    /// <param name="written">Is notified of the classes that the caller stores.</param>
     public static Payloads Of(
         ExtendedActorSystem system, string plugin, Config inherited, Func<bool>? readsBack = null,
         IWrittenClasses? written = null)

@@ -6,6 +6,6 @@ namespace RaftAkka.Persistence.Calls;
 /// </summary>
 public sealed class PurgeFailedException(string message) : Exception(message)
 {
-    /// <summary>Whether one of them did not answer.</summary>
+    /// <summary>Whether a server or a view did not answer.</summary>
     internal bool LacksAnswer { get; init; }
 }

@@ -8,9 +8,9 @@ using RaftAkka.Typed;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Reads an event, a snapshot or a reminder's message before it is stored. Akka's JSON writes many values
-/// that it cannot read, such as a collection expression in a member whose type is an interface. Only a read
-/// that has failed refuses a value, or one that changes it. All members are thread-safe.
+/// Deserializes an event, a snapshot or a reminder's message before it is stored. Akka's JSON writes many
+/// values that it cannot read, such as a collection expression in a member whose type is an interface. A
+/// value is only refused if reading it back fails or changes it. All members are thread-safe.
 /// </summary>
 /// <param name="system">The application's actor system.</param>
 /// <param name="isOn">Tells the journal's <see cref="Setting"/>.</param>

@@ -8,12 +8,12 @@ using RaftAkka.Typed.Code;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>The application's code that turns stored bytes into events.</summary>
-/// <param name="payloads">Has the serializers, the converters and the upcaster.</param>
+/// <param name="payloads">Provides the serializers, the converters and the upcaster.</param>
 /// <param name="journal">The section of the journal's plugin, with its event adapters.</param>
 /// <param name="entry">The program; null if unknown.</param>
 internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? entry)
 {
-    // What is stored stays as it is, whatever these become.
+    // These methods only write, so changing them does not affect how stored data is read.
     private static readonly string[] Writers =
         ["ToJournal", "Manifest", "ToBinary", "get_IncludeManifest", "WriteJson", "BindToName"];
 
@@ -36,7 +36,7 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
         return roots;
     }
 
-    // A name may have the version of its assembly, so the type counts in its place.
+    // A name may contain an assembly version, so the resolved type is hashed instead of the name.
     private static Type? Find(string name) => Type.GetType(name, throwOnError: false);
 
     private static IEnumerable<KeyValuePair<string, HoconValue>> EntriesOf(
@@ -59,7 +59,8 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
                 roots.Add(serializer with { Ignored = Writers });
     }
 
-    // Akka has collected them from its HOCON and from its setup. It replaces any resolver of contracts.
+    // Akka has collected these parts from its HOCON and from its setup. It replaces any contract resolver, so
+    // that is left out.
     private void AddPartsOfJson(CodeRoots roots)
     {
         if (payloads.JsonSettings is not { } json) return;
@@ -67,7 +68,8 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
         object?[] parts = [.. json.Converters, json.SerializationBinder, json.EqualityComparer];
         foreach (var type in parts.OfType<object>().Select(part => part.GetType()))
         {
-            // Akka adds one of Json.NET's converters itself, so that library's version must not count.
+            // Akka adds one of Json.NET's converters itself, so that library's version must not affect the
+            // hash.
             if (type.Assembly == json.GetType().Assembly) roots.Settings.Add(CodeText.NameOf(type));
             else if (!ApplicationBuild.IsOfPlatform(type))
                 roots.Add(new Service(type, Creator.Program) { Ignored = Writers });
@@ -89,7 +91,8 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
             roots.Add(new Service(type, Creator.Container) { Ignored = Writers });
         }
 
-        // A binding without a reader can hide that of a base class, so all count once there is a reader.
+        // A binding without a reading adapter can hide a base class's binding. So if any adapter reads, all
+        // bindings are hashed.
         if (readers.Count == 0) return;
 
         foreach (var (name, value) in EntriesOf(journal, "event-adapter-bindings"))

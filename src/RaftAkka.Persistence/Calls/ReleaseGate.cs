@@ -20,16 +20,18 @@ internal sealed class ReleaseGate(ReleaseGate? outer = null)
     private volatile string? _refusal;
     private ImmutableList<ReleaseGate> _holding = [];
 
-    /// <summary>The later parts that have no verdict yet, and for which commands wait.</summary>
+    /// <summary>The later parts that have no verdict yet. Commands wait for them.</summary>
     public ImmutableList<ReleaseGate> Holding => Volatile.Read(ref _holding);
 
-    /// <summary>Ends when the release may run. It is never refused after that.</summary>
+    /// <summary>Completes when the release may run. It is never refused after that.</summary>
     public Task Admitted => _admitted.Task;
 
-    /// <summary>Ends when the release is admitted or refused.</summary>
+    /// <summary>Completes when the release is admitted or refused.</summary>
     public Task Judged => outer is null ? _judged.Task : AwaitBothAsync(outer);
 
-    /// <summary>Why the release does not run; null if it does, or has not been compared yet.</summary>
+    /// <summary>
+    /// Why the release does not run; null if it does, or has not been compared with the catalog yet.
+    /// </summary>
     public string? Refusal => Admitted.IsCompleted ? null : outer?.Refusal ?? _refusal;
 
     /// <summary>Waits for the first verdict.</summary>
@@ -45,7 +47,10 @@ internal sealed class ReleaseGate(ReleaseGate? outer = null)
                 "This instance still compares its release with the journal's catalog. Try again later.");
     }
 
-    /// <summary>The catalog must have a projection's classes before this process stores one.</summary>
+    /// <summary>
+    /// Makes commands wait for a later part, because the catalog must list a projection's classes before this
+    /// process stores an event of such a class.
+    /// </summary>
     public void HoldCommandsFor(ReleaseGate later)
     {
         ImmutableInterlocked.Update(ref _holding, all => all.Add(later));

@@ -9,7 +9,7 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>The calls for reminders that applications, the tool and copies share.</summary>
 internal static class ReminderCalls
 {
-    /// <summary>So many cancels fit one command, even with the longest names.</summary>
+    /// <summary>This many cancellations fit in one command, even with the longest names.</summary>
     public const int CancelsMax = 500;
 
     /// <summary>Cancels up to <see cref="CancelsMax"/> reminders by their names.</summary>
@@ -64,7 +64,7 @@ internal static class ReminderCalls
     }
 
     /// <summary>Asks about the status of messages, which a leader of 0.8.0 does not keep.</summary>
-    /// <returns>Null if the leader lacks the query, or if an import is unfinished.</returns>
+    /// <returns>Null if the leader does not support the query, or if an import is unfinished.</returns>
     public static async Task<TAnswer?> QueryIfKnownAsync<TAnswer>(
         this JournalClient client, JournalQuery<TAnswer> query, CancellationToken token)
         where TAnswer : class

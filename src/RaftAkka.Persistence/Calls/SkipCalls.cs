@@ -14,7 +14,7 @@ internal static class SkipCalls
     public static async Task<List<ListedSkip>> ListSkipsAsync(
         this JournalClient client, long revision, CancellationToken token)
     {
-        // Until the first skip, the servers may be of a release that lacks the query.
+        // Until the first skip, the servers may run a release that does not support the query.
         var skips = new List<ListedSkip>();
         if (revision == 0) return skips;
 
@@ -30,7 +30,7 @@ internal static class SkipCalls
 
     /// <exception cref="KeyNotFoundException">The journal has no such view.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The view cannot skip that offset.</exception>
-    /// <exception cref="InvalidOperationException">The journal takes no skip now.</exception>
+    /// <exception cref="InvalidOperationException">The journal accepts no skip now.</exception>
     public static async Task SkipViewEventAsync(
         this JournalClient client, SkipViewEvent skip, CancellationToken token)
     {

@@ -5,7 +5,8 @@ using System.Text;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Says which form of an aggregate's state a snapshot holds, as a hash of 31 bits. The default is no label.
+/// Identifies which form of an aggregate's state a snapshot holds, as a hash of 31 bits. The default is no
+/// label.
 /// </summary>
 /// <remarks>
 /// The second number of a snapshot has the kind of its timestamp in the lower 32 bits, and the label above

@@ -27,7 +27,9 @@ internal sealed class UnreadSnapshot(ReadOnlyMemory<byte> content, Payloads payl
         return payloads.Read(new Unpacker(content.Span), ref manifest);
     }
 
-    /// <summary>Deserializes a typed value or Akka's JSON as a class with any name.</summary>
+    /// <summary>
+    /// Deserializes a typed value or Akka's JSON as the given class, whatever class name is stored.
+    /// </summary>
     public object ReadAs(Type type)
     {
         var fields = new Unpacker(content.Span);

@@ -67,7 +67,9 @@ internal static class ViewCalls
     /// <param name="timeout">How long the copies may all make no progress.</param>
     /// <param name="token">Ends the wait.</param>
     /// <param name="removed">The copies of removed servers, which confirm it only if they run.</param>
-    /// <param name="requested">An earlier request that covers this offset is enough; null for none.</param>
+    /// <param name="requested">
+    /// An earlier purge request that covers this offset is reused; null to always make a new one.
+    /// </param>
     /// <returns>A line for each copy that has not confirmed it.</returns>
     public static async Task<List<string>> PurgeViewsAsync(
         this JournalClient client, TimeSpan timeout, CancellationToken token,

@@ -46,7 +46,7 @@ internal static class WriteAttachments
             ? WriteParts.Replace(writes, Unwrap)
             : message;
 
-    /// <summary>Returns the reminders of the write that begins with an event, once.</summary>
+    /// <summary>Removes and returns the reminders of the write that begins with this event.</summary>
     public static EventWithReminders? Take(IPersistentRepresentation first)
     {
         if (first.WriterGuid is not { } writer || !ByWriter.TryGetValue(writer, out var waiting)) return null;

@@ -19,7 +19,8 @@ internal static class CatalogCalls
             if (await client.QueryAsync(new ReadCatalog(after), token).ConfigureAwait(false) is not { } page)
                 return null;
 
-            // A change between two pages may lie before the second one.
+            // If the catalog changed between two pages, the change may affect a page already read, so start
+            // over.
             if (entries is not [] && page.Head.Revision != revision)
             {
                 entries.Clear();
@@ -32,7 +33,9 @@ internal static class CatalogCalls
         }
     }
 
-    /// <summary>Reads no entry, because no name in UTF-8 comes after that byte.</summary>
+    /// <summary>
+    /// Reads only the revision: it asks for the entries after the byte 0xFF, and no UTF-8 name sorts there.
+    /// </summary>
     /// <returns>Null while the journal has no catalog, or its leader has an earlier release.</returns>
     public static async Task<long?> ReadRevisionAsync(this JournalClient client, CancellationToken token)
     {
@@ -47,12 +50,12 @@ internal static class CatalogCalls
         }
     }
 
-    /// <summary>Puts entries. More than fit into a command take several, and the first decides.</summary>
+    /// <summary>Puts entries. If they need several commands, only the first checks the revision.</summary>
     /// <param name="client">The journal.</param>
-    /// <param name="revision">The revision that the catalog must have; null for any.</param>
+    /// <param name="revision">The expected revision of the catalog; null to skip the check.</param>
     /// <param name="entries">The entries.</param>
     /// <param name="token">Ends the wait.</param>
-    /// <returns>False if the catalog has another revision. Nothing is stored then.</returns>
+    /// <returns>False if the catalog's revision differs. Nothing is stored then.</returns>
     public static async Task<bool> TryChangeCatalogAsync(
         this JournalClient client, long? revision, IEnumerable<CatalogEntry> entries, CancellationToken token)
     {
@@ -67,7 +70,8 @@ internal static class CatalogCalls
         return true;
     }
 
-    // No class of an application comes near the limits, and one that did must not keep it from running.
+    // Leaves out entries above the size limits. No real class comes near them, and one that did must not stop
+    // the application.
     private static IEnumerable<byte[]> InCommands(IEnumerable<CatalogEntry> entries)
     {
         using var fields = new Packer();

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>All entries of a journal's catalog at one revision.</summary>
-/// <param name="head">Its revision, and how far the events are older than it.</param>
+/// <param name="head">Its revision, and the offset up to which events predate the catalog.</param>
 /// <param name="lastOffset">The offset of the journal's last event when it was read.</param>
 /// <param name="entries">Its entries.</param>
 internal sealed class CatalogContent(CatalogHead head, long lastOffset, IEnumerable<CatalogEntry> entries)
@@ -21,7 +21,7 @@ internal sealed class CatalogContent(CatalogHead head, long lastOffset, IEnumera
 
     public CatalogEntry? Find(string name) => _byName.GetValueOrDefault(name);
 
-    /// <summary>The entries whose names have a prefix. The one that was put last comes last.</summary>
+    /// <summary>The entries whose names have a prefix, in the order in which they were last put.</summary>
     public IEnumerable<CatalogEntry> Under(string prefix) => _byName.Values
         .Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))
         .OrderBy(entry => entry.Revision);
@@ -33,7 +33,7 @@ internal static class CatalogValues
     public static CatalogEntry EntryOf<T>(string name, T value) =>
         new(name, JsonSerializer.SerializeToUtf8Bytes(value));
 
-    /// <summary>Ends the name of an entry, so that each value has its own.</summary>
+    /// <summary>A suffix for an entry's name, so that each distinct value gets its own entry.</summary>
     public static string HashOf<T>(T value) =>
         Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(value)), 0, 8);
 

@@ -6,8 +6,10 @@ using RaftAkka.Typed;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>Where the events of a class begin.</summary>
-/// <param name="After">An offset before the first one; null for that of the entry.</param>
-/// <param name="IsUnlisted">Whether some are older than the catalog, so their shape is unknown.</param>
+/// <param name="After">An offset before the first event; null to use the entry's own offset.</param>
+/// <param name="IsUnlisted">
+/// Whether some events are older than the catalog, so their shape is unknown.
+/// </param>
 internal sealed record FirstEvents(long? After, bool IsUnlisted = false);
 
 /// <summary>The catalog's entries about stored classes. Their names and values are a stored format.</summary>
@@ -20,7 +22,10 @@ internal sealed record FirstEvents(long? After, bool IsUnlisted = false);
 /// </remarks>
 internal static class ClassEntries
 {
-    /// <summary>Another serializer has its own rules, and may put data into its manifests.</summary>
+    /// <summary>
+    /// Only these two serializers are listed. Others have their own rules, and may put data into their
+    /// manifests.
+    /// </summary>
     public static bool IsListable(StoredType stored) =>
         stored is { Serializer: TypedValueSerializer.Id or StoredType.Json, Name: not "" };
 
@@ -37,11 +42,13 @@ internal static class ClassEntries
     public static IEnumerable<StoredType> StoredClasses(this CatalogContent catalog) =>
         catalog.Under("event/").Concat(catalog.Under("message/")).Select(one => ClassOf(one.Name)).Distinct();
 
-    /// <summary>The entries of each class's shapes. That of the latest release comes last.</summary>
+    /// <summary>The entries of each class's shapes. The latest release's shape comes last.</summary>
     public static ILookup<StoredType, CatalogEntry> Shapes(this CatalogContent catalog) =>
         catalog.Under("shape/").ToLookup(one => ClassOf(one.Name[..one.Name.LastIndexOf('/')]));
 
-    /// <returns>Null if no event of the class has been stored. Otherwise it has an offset.</returns>
+    /// <returns>
+    /// Null if no event of the class has been stored. Otherwise the result always has an offset.
+    /// </returns>
     public static FirstEvents? FindEvents(this CatalogContent catalog, StoredType stored) =>
         catalog.Find(NameOf("event", stored)) is { } entry && entry.As<FirstEvents>() is var first
             ? first with { After = first.After ?? entry.Offset }

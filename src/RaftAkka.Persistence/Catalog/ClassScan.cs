@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>
 /// Lists the classes of the events and messages that are older than the catalog. One instance scans, and
-/// records its progress. Another one continues from there if that progress stands still.
+/// records its progress. Another instance takes over from there if that progress stalls.
 /// </summary>
 internal sealed class ClassScan(JournalClient journal, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class ClassScan(JournalClient journal, TimeProvider time)
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Patience = 4 * SaveInterval;
 
-    // The revision of the other instance's progress, and since when this one has seen it.
+    // The revision of the other instance's progress, and when this instance first saw it.
     private (long Revision, long Since) _watched;
 
     public static bool IsFinished(CatalogContent catalog) =>

@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>A change of a release that would hide stored data, or change its meaning.</summary>
 /// <param name="Subject">Identifies the change in every process, such as <c>Invoice.Tax=21</c>.</param>
-/// <param name="Text">Names the type, the member, the facts and the way out.</param>
+/// <param name="Text">Names the type, the member, the facts and the fix.</param>
 internal sealed record Conflict(string Subject, string Text)
 {
     private const int HashLength = 6;
@@ -14,7 +14,9 @@ internal sealed record Conflict(string Subject, string Text)
     /// <summary>What an operator types to accept the change.</summary>
     public string Code => WithCheck(HashOf(Subject)[..HashLength]);
 
-    /// <summary>A refused release stores nothing, so only the code's last digits can show a typo.</summary>
+    /// <summary>
+    /// A refused release stores nothing, so a typo can only be detected by the code's check digits.
+    /// </summary>
     public static bool IsCode(string text) =>
         text.Length > HashLength && text == WithCheck(text[..HashLength]);
 

@@ -5,8 +5,9 @@ using RaftAkka.Persistence.Calls;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>
-/// A part of the application, as its registration describes it. The comparison needs no part to have started,
-/// so a step of the host's start may wait for the verdict. A host has these among its services.
+/// A part of the application, as its registration describes it. No part has to be running for the comparison,
+/// so a startup step of the host may wait for the verdict. These objects are registered as services of the
+/// host.
 /// </summary>
 internal interface IDeclaredPart
 {
@@ -17,11 +18,11 @@ internal interface IDeclaredPart
     string JournalIn(ActorSystem system);
 
     /// <param name="journal">A client that does not wait for the gate.</param>
-    /// <param name="payloads">Has the application's actor system and serializers.</param>
+    /// <param name="payloads">Provides the application's actor system and serializers.</param>
     ICatalogPart CreatePart(JournalClient journal, Payloads payloads);
 }
 
-/// <summary>The parts that calls within <c>AddAkka</c> declare. Those cannot add services.</summary>
+/// <summary>The parts declared by calls inside <c>AddAkka</c>, which cannot register services.</summary>
 internal sealed class DeclaredParts : Setup
 {
     public List<IDeclaredPart> All { get; } = [];

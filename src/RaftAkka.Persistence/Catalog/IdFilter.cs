@@ -3,7 +3,7 @@ using System.Text;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>Selects persistence ids by their longest prefix. It is part of a catalog's entry.</summary>
-/// <param name="Prefixes">The beginnings of the ids that are read.</param>
+/// <param name="Prefixes">The prefixes of the ids that are read.</param>
 /// <param name="Foreign">Longer prefixes of other aggregates, such as <c>order-line-</c>.</param>
 internal sealed record IdFilter(string[] Prefixes, string[] Foreign)
 {

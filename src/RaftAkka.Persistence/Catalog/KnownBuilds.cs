@@ -16,14 +16,14 @@ internal sealed class KnownBuilds(Payloads payloads)
 {
     private const string Name = "builds";
 
-    // Each build in Development adds some. That is still hundreds of releases.
+    // Each build in Development adds some modules. The limit still covers hundreds of releases.
     private const int ModulesMax = 4000;
 
     private IReadOnlyList<Guid> Own => field ??= FindOwn();
 
     public static BuildList In(CatalogContent catalog) => catalog.Find(Name)?.As<BuildList>() ?? new([]);
 
-    /// <returns>Null if the list has this build.</returns>
+    /// <returns>The updated entry; null if the list already contains this build.</returns>
     public CatalogEntry? EntryBeside(BuildList known) => Own.Except(known.Modules).Any()
         ? CatalogValues.EntryOf(Name, new BuildList([.. Own.Union(known.Modules).Take(ModulesMax)]))
         : null;

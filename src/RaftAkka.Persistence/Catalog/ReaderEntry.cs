@@ -10,7 +10,9 @@ namespace RaftAkka.Persistence.Catalog;
 /// </summary>
 /// <param name="System">The name of the actor system.</param>
 /// <param name="Listed">The stored names of its event types, and of their subclasses; none for all.</param>
-/// <param name="Converted">The other stored classes that it takes, as through the event mender.</param>
+/// <param name="Converted">
+/// The other stored classes that the reader handles, such as through the upcaster.
+/// </param>
 internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredType[] Converted)
 {
     /// <summary>The ids that a projection reads; null for all.</summary>
@@ -23,12 +25,13 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
 
     /// <summary>
     /// The unlisted classes that an upcaster or an adapter of a release with this list turns into listed
-    /// ones. Unlike <see cref="Converted"/>, they refuse no release, because a rollback may lack that code.
+    /// ones. Unlike <see cref="Converted"/>, they never cause a release to be refused, because a rollback may
+    /// lack that code.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Upcast { get; init; }
 
-    /// <summary>The stored names of all classes that it takes.</summary>
+    /// <summary>The stored names of all classes that the reader handles.</summary>
     [JsonIgnore]
     public IEnumerable<string> Classes =>
         Listed.Concat(Converted).Select(one => one.Name).Concat(Upcast ?? []);
@@ -37,7 +40,9 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
 
     public static string PrefixOf(string kind, string name) => $"reader/{kind}/{name}/";
 
-    /// <summary>Ends the lists of a removed reader, so that they bind no new one of its name.</summary>
+    /// <summary>
+    /// Marks a reader as removed, so that its lists do not apply to a new reader with the same name.
+    /// </summary>
     public static CatalogEntry RemovalOf(string kind, string name) =>
         new($"removed/{kind}/{name}", "{}"u8.ToArray());
 
@@ -48,14 +53,17 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
     public static IEnumerable<CatalogEntry> ListsOf(CatalogContent catalog, string kind, string name) =>
         catalog.Under(PrefixOf(kind, name)).Where(one => one.Revision > RemovedAt(catalog, kind, name));
 
-    /// <summary>Whether it takes all types and the other lists some, or reads ids that it omits.</summary>
+    /// <summary>
+    /// Whether this entry handles all types while the other lists only some, or reads ids that the other
+    /// omits.
+    /// </summary>
     public bool IsWiderThan(ReaderEntry other) => (Listed is [] && other.Listed is not [])
         || (other.Ids is { } few
             && (Ids is null || Ids.Prefixes.Any(prefix => !few.Reads(Encoding.UTF8.GetBytes(prefix)))));
 
     /// <summary>
-    /// The change by which a reader passes over a class. Its acceptance drops the class from all lists that
-    /// the catalog has at that moment.
+    /// The conflict that stands for a reader skipping a class. Accepting it drops the class from all lists
+    /// that the catalog has at that moment.
     /// </summary>
     /// <param name="reader">What <see cref="KeyOf"/> returns.</param>
     /// <param name="stored">The stored name of the class.</param>

@@ -10,9 +10,9 @@ namespace RaftAkka.Persistence.Catalog;
 /// </summary>
 /// <param name="journal">A client that does not wait for the gate.</param>
 /// <param name="gate">Gets the verdict.</param>
-/// <param name="createParts">Creates what it compares.</param>
-/// <param name="describe">Words a refusal.</param>
-/// <param name="log">Hears of a refusal, and of a step that has failed.</param>
+/// <param name="createParts">Creates the parts to compare.</param>
+/// <param name="describe">Builds the message of a refusal.</param>
+/// <param name="log">Logs refusals and failed steps.</param>
 internal sealed class ReleaseCheck(
     JournalClient journal, ReleaseGate gate, Func<IReadOnlyList<ICatalogPart>> createParts,
     Func<IEnumerable<Conflict>, string> describe, ILoggingAdapter log)
@@ -22,7 +22,9 @@ internal sealed class ReleaseCheck(
     // All calls of the application wait for the first verdict.
     private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>False for a mere client. It runs no handlers, so it must not count as a release.</summary>
+    /// <summary>
+    /// False for a client-only process. It runs no handlers, so it must not be recorded as a release.
+    /// </summary>
     public bool Records { get; init; } = true;
 
     private IReadOnlyList<ICatalogPart> Parts => field ??= createParts();
@@ -30,7 +32,9 @@ internal sealed class ReleaseCheck(
     /// <summary>The part for classes; null for a reader that has started after the first check.</summary>
     private StoredClasses? Classes => Parts.OfType<StoredClasses>().SingleOrDefault();
 
-    /// <summary>Ends when the catalog has all of this release, and lists all stored classes.</summary>
+    /// <summary>
+    /// Completes when the catalog has recorded this whole release, and lists all stored classes.
+    /// </summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
     {
         var scan = new ClassScan(journal, time);
@@ -64,7 +68,8 @@ internal sealed class ReleaseCheck(
         return !Records && gate.Admitted.IsCompleted;
     }
 
-    // Only a conflict refuses. A failure that would recur, as during an unfinished import, proves none.
+    // Only a conflict refuses the release. A permanent failure, as during an unfinished import, is no
+    // evidence of a conflict.
     private void OnFailed(Exception failure)
     {
         var passes = failure is RaftClientException { Kind: not FailureKind.Permanent }
@@ -82,12 +87,12 @@ internal sealed class ReleaseCheck(
         gate.Admit();
     }
 
-    // Null while the journal has no catalog or takes no entries, and while the release is refused.
+    // Returns null while the journal has no catalog or accepts no entries, and while the release is refused.
     private async Task<CatalogContent?> RecordAsync(CancellationToken stop)
     {
         long? compared = null;
 
-        // Only an unfinished import refuses entries at the same revision.
+        // A put that fails without a change of the revision means an unfinished import, so stop then.
         while (await ReadOrAdoptAsync(stop).ConfigureAwait(false) is { } catalog
             && catalog.Revision != compared)
         {
@@ -116,7 +121,7 @@ internal sealed class ReleaseCheck(
         return null;
     }
 
-    // Another release may have been admitted since the comparison, so the put names the revision.
+    // Another release may have been admitted since the comparison, so the put is conditional on the revision.
     private async Task<bool> TryPutAsync(
         CatalogContent catalog, IEnumerable<CatalogEntry> entries, CancellationToken stop)
     {
@@ -149,7 +154,7 @@ internal sealed class ReleaseCheck(
         catch (RaftClientException e)
             when (e is QueryFailedException { IsFinal: true } or CommandNotAppliedException)
         {
-            // The leader has an earlier release or a full disk, or something holds the feature level back.
+            // The leader runs an earlier release, its disk is full, or the feature level is being held back.
             return null;
         }
     }

@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>Compares the classes of events and messages with the shapes that they have had.</summary>
 /// <param name="journal">A client that does not wait for the gate.</param>
-/// <param name="payloads">Has the application's serializers.</param>
+/// <param name="payloads">Provides the application's serializers.</param>
 /// <param name="written">Lists the classes that this process stores.</param>
 internal sealed class StoredClasses(JournalClient journal, Payloads payloads, WrittenClasses written)
     : ICatalogPart
@@ -26,14 +26,16 @@ internal sealed class StoredClasses(JournalClient journal, Payloads payloads, Wr
             var (own, ran) = (ClassEntries.OfShape(stored, today), shapes[stored].ToList());
             if (ran.LastOrDefault()?.Name != own.Name) entries.Add(own);
 
-            // A release may have run before anyone stored the class, so its build counts as its shape does.
+            // A release may have run before anyone stored the class. So a known build is accepted like a
+            // known shape.
             var hasRun = newBuild is null && builds.HasAll(today.Assemblies);
             if (hasRun || ran is [] || ran.Exists(one => one.Name == own.Name)) continue;
 
             var earlier = ran.ConvertAll(one => one.As<ClassShape>());
             foreach (var risk in ShapeComparison.RisksOf(type, stored.Serializer, payloads, today, earlier))
             {
-                // An operator has accepted it, so a search could only delay the start.
+                // An operator has accepted the risk, so a search for affected values would only delay the
+                // start.
                 if (new Conflict(risk.Subject, risk.Text).IsAcceptedIn(catalog)) continue;
                 if (await _witnesses.FindAsync(catalog, stored, risk, earlier, token).ConfigureAwait(false)
                     is { } witness)

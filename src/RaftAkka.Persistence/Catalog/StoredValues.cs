@@ -18,7 +18,7 @@ internal readonly record struct StoredValue(StoredType Type, ReadOnlyMemory<byte
     public ReadOnlyMemory<byte> Record { get; init; }
 }
 
-/// <summary>Reads the journal's events and pending messages without their classes.</summary>
+/// <summary>Reads the journal's events and pending messages without deserializing them.</summary>
 internal static class StoredValues
 {
     public static async IAsyncEnumerable<StoredValue> ReadEventValuesAsync(
@@ -68,7 +68,7 @@ internal static class StoredValues
         }
     }
 
-    // The value is the end of the whole.
+    // The value must be a suffix of the whole buffer.
     private static StoredValue Of(ReadOnlySpan<byte> value, ReadOnlyMemory<byte> whole)
     {
         var fields = new Unpacker(value);

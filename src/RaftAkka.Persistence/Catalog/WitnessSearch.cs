@@ -4,20 +4,24 @@ using RaftAkka.Persistence.Shapes;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>
-/// Looks for a stored value that a changed class would read differently. Shapes alone would also refuse a
-/// release for events that are erased, or for a part that no event has.
+/// Looks for a stored value that a changed class would read differently. Comparing only shapes would also
+/// refuse a release because of erased events, or because of a part that no event contains.
 /// </summary>
 internal sealed class WitnessSearch(JournalClient journal)
 {
-    // A refused instance compares again and again, and a search may read the whole journal.
+    // Caches the results, because a refused instance keeps repeating the comparison, and a search may read
+    // the whole journal.
     private readonly Dictionary<(StoredType, string Subject), string?> _results = [];
 
     /// <param name="catalog">Says where the values of the class begin.</param>
     /// <param name="stored">The class.</param>
     /// <param name="risk">Its change.</param>
-    /// <param name="ran">Its shapes; that of the latest release comes last.</param>
+    /// <param name="ran">Its earlier shapes, with the latest release's last.</param>
     /// <param name="token">Ends the search.</param>
-    /// <returns>A sentence that names the value, if one is needed; null if none is affected.</returns>
+    /// <returns>
+    /// A sentence that names an affected value; empty if the risk needs no example; null if no value is
+    /// affected.
+    /// </returns>
     public async Task<string?> FindAsync(
         CatalogContent catalog, StoredType stored, ShapeRisk risk, List<ClassShape> ran,
         CancellationToken token)

@@ -65,7 +65,7 @@ internal sealed class WrittenClasses : IWrittenClasses
             ? ClassEntries.OfEvent(stored, new FirstEvents(after))
             : ClassEntries.OfMessage(stored);
 
-    // A repeated command comes after the write, so it names an earlier offset.
+    // A retried command arrives after the write, so it must name an earlier offset itself.
     private static async Task PutAsync(JournalClient journal, CatalogEntry[] first, CatalogEntry[] repeated)
     {
         for (var entries = first; ; entries = repeated)

@@ -12,7 +12,9 @@ namespace RaftAkka.Persistence.Connections;
 internal static class BackupJournal
 {
     /// <param name="backup">A backup file or a backup target. It is only read.</param>
-    /// <param name="use">Gets the copy. Its actor system is not the application's, and has no port.</param>
+    /// <param name="use">
+    /// Is called with a client of the restored copy, which runs in its own actor system without a port.
+    /// </param>
     /// <param name="token">Ends the restore.</param>
     public static async Task UseAsync(string backup, Func<JournalClient, Task> use, CancellationToken token)
     {
@@ -40,7 +42,7 @@ internal static class BackupJournal
         }
     }
 
-    // Under a new name, the one server is a cluster of its own.
+    // Restores under a new cluster id, so that the single server forms its own cluster.
     private static void Restore(string backup, string directory, CancellationToken token)
     {
         var (cluster, server) = (new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId));

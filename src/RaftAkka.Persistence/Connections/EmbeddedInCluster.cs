@@ -5,12 +5,12 @@ using RaftAkka.Settings;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// Keeps an embedded journal from serving one member of an Akka cluster. An actor that moved to another
-/// member would recover from that one's journal, and so from nothing.
+/// Refuses calls to an embedded journal while the Akka cluster has other members. An actor that moved to
+/// another member would recover from that member's journal, and find no events.
 /// </summary>
 internal sealed class EmbeddedInCluster
 {
-    /// <summary>The setting that declares a journal for each member as meant.</summary>
+    /// <summary>The setting that confirms that each member is meant to have its own journal.</summary>
     public const string Setting = "local";
 
     private readonly string _refusal;
@@ -39,7 +39,8 @@ internal sealed class EmbeddedInCluster
         return system.Settings.HasCluster && !isLocal ? new(system, plugin) : null;
     }
 
-    // Cluster.Get(system).State.Members, because this package does not reference Akka.Cluster.
+    // Reads Cluster.Get(system).State.Members by reflection, because this package does not reference
+    // Akka.Cluster.
     private static Func<ICollection> MembersOf(ActorSystem system)
     {
         var type = Type.GetType("Akka.Cluster.Cluster, Akka.Cluster", throwOnError: true)!;

@@ -30,7 +30,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <summary>The group that <see cref="Beside"/> has named; null if there is none.</summary>
     public GroupName? GroupBeside { get; private init; }
 
-    /// <summary>What the server's ports need, in the words of the way of hosting.</summary>
+    /// <summary>
+    /// The TLS rule for the server's ports. Its advice names the settings of the hosting API in use.
+    /// </summary>
     public TlsRule Tls { get; init; } = TlsRule.InHocon(Client.Config);
 
     /// <summary>Whether the <see cref="ReadBackCheck"/> is on.</summary>
@@ -39,7 +41,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
     /// <summary>Only a <see cref="TemporaryJournal"/> starts while a tool loads the application.</summary>
     public bool RunsInInspection { get; init; }
 
-    /// <summary>Tells the server what founds its cluster; null to leave that.</summary>
+    /// <summary>Tells the server who bootstraps its cluster; null to leave the plan unchanged.</summary>
     public GroupPlan FoundedBy(FounderKind? founder) => Server is null || founder is not { } kind
         ? this
         : this with { Server = Server with { Settings = Server.Settings with { Founder = kind } } };
@@ -152,7 +154,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             .Client("raft", server?.Settings);
         SettingRules.Require(owner, mistakes);
 
-        // Handlers run where a call of the journal ends, which must not be a socket's thread.
+        // Handlers run on the thread that completes a journal call, which must not be a socket's thread.
         client = client with { Settings = client.Settings with { IsCalledOnPool = true } };
         var calls = client.Settings with { PollsAtLeader = RequestFrame.IsReminderPoll };
         client = client with { Settings = calls };

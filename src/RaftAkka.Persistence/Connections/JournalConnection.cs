@@ -55,14 +55,17 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     public SkippedSnapshots Skipped { get; } = new();
 
-    /// <summary>A test may set one that hears of no erase.</summary>
+    /// <summary>A test may replace it with a watch that notices no erase.</summary>
     public EraseWatch Erases
     {
         get => LazyInitializer.EnsureInitialized(ref field, () => new EraseWatch(application, () => Client));
         set;
     }
 
-    /// <summary>Each class of aggregates that this process has added knows how to erase its ids.</summary>
+    /// <summary>
+    /// For each aggregate class registered in this process, a function that returns the options for erasing
+    /// one of its ids.
+    /// </summary>
     public ConcurrentBag<Func<string, EraseOptions?>> AggregateErases { get; } = [];
 
     /// <summary>Null unless this node's recoveries wait for the journal's first answer.</summary>

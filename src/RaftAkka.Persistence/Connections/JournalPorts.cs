@@ -6,7 +6,7 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Persistence.Connections;
 
-/// <summary>Checks, before a journal that is not embedded starts, what protects Raft's port.</summary>
+/// <summary>Checks that Raft's port is protected, before a journal that is not embedded starts.</summary>
 internal static class JournalPorts
 {
     /// <returns>The plan, with the rule that its server's start applies.</returns>

@@ -30,7 +30,7 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
     // Null before the journal's start, and for a tool.
     private volatile Source? _source;
 
-    /// <summary>Has the verdict on the stored classes, and on all parts that the host declares.</summary>
+    /// <summary>Holds the verdict on the stored classes, and on all parts that the host declares.</summary>
     public ReleaseGate Gate { get; } = new();
 
     public WrittenClasses Written { get; } = new();
@@ -47,7 +47,10 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
     /// <summary>Whether the host declares a part, or the application has started it.</summary>
     public bool Has(string key) => _later.ContainsKey(key) || _declared.Value.Exists(part => part.Key == key);
 
-    /// <summary>Call it when a reader starts. If the host has not declared it, this compares it.</summary>
+    /// <summary>
+    /// Call it when a reader starts. If the host has not declared the reader, this method compares it with
+    /// the catalog.
+    /// </summary>
     /// <param name="reader">The reader.</param>
     /// <param name="holdsCommands">Whether the application's commands wait for that verdict, too.</param>
     /// <returns>The gate at which the reader must wait.</returns>
@@ -128,10 +131,11 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
             Records = !NodeRuntime.Of(application).IsClientOnly,
         };
 
-        // It only fails when the application ends.
+        // The check only fails when the application shuts down.
         await Task.Run(async () =>
         {
-            // The client's stop would wait for an open query. The source has no timer to free.
+            // Cancel the check first, or the client's stop would wait for an open query. The token source has
+            // no timer, so it needs no Dispose.
             var stop = new CancellationTokenSource();
             NodeRuntime.Of(application).OnStop(StopSteps.StopJournals, stop.Cancel);
             await check.RunAsync(TimeProvider.System, stop.Token).ConfigureAwait(false);

@@ -42,7 +42,7 @@ internal static class TemporaryJournal
         };
     }
 
-    /// <summary>Why a request is refused; null if it loses nothing.</summary>
+    /// <summary>Why a request is refused; null if it writes nothing that would be lost.</summary>
     public static string? RefusalOf(JournalRequest request) =>
         request is ActorCommand or ChangeReminders or EraseId or EraseWithRecipients && !IsOfSharding(request)
             ? $"The tool {Inspection.EntryName} has only loaded this application, so the journal is "

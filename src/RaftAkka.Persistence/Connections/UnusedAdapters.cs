@@ -6,8 +6,8 @@ using RaftAkka.Hocon;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// Finds event adapters that are bound only to another plugin's journal, which no setting selects. Our
-/// journal would store its events without their tags, and that cannot be mended later.
+/// Finds event adapters that are bound only to another, unused journal plugin. Our journal would store the
+/// events without their tags, and that cannot be repaired later.
 /// </summary>
 internal static class UnusedAdapters
 {

@@ -15,12 +15,12 @@ internal static class RememberedShards
 {
     private const string NewActor = "EventSourcedRememberEntitiesCoordinatorStore";
 
-    // Both names are those of the guide's HOCON.
+    // Both type names are taken from the HOCON in Akka's guide.
     private const string OldEvent = "Akka.Cluster.Sharding.ShardCoordinator+IDomainEvent";
     private const string Adapter = "Akka.Cluster.Sharding.OldCoordinatorStateMigrationEventAdapter";
 
     /// <param name="actor">The actor that recovers.</param>
-    /// <param name="deliver">Gives it an event.</param>
+    /// <param name="deliver">Delivers an event to that actor.</param>
     public static Action<IPersistentRepresentation> Adapt(
         IActorRef? actor, Action<IPersistentRepresentation> deliver) =>
         actor is not null && ActorTree.PropsOf(actor)?.Type.Name is NewActor ? Adapting(deliver) : deliver;

@@ -20,7 +20,9 @@ internal sealed class ShardingPaths(AkkaSettings settings)
 
     public bool IsEntity(ActorPath path) => path.Depth == EntityDepth && IsBelowGuardian(path);
 
-    /// <summary>Whether an actor is Akka's own: a coordinator, or a store of remembered entities.</summary>
+    /// <summary>
+    /// Whether an actor belongs to Akka itself: a coordinator, or a store of remembered entities.
+    /// </summary>
     public bool IsOfAkka(LocalCell actor) => IsBelowGuardian(actor.Self.Path)
         && (actor.Self.Path.Depth < EntityDepth || actor.Props.Type.Namespace
             ?.StartsWith("Akka.Cluster.Sharding", StringComparison.Ordinal) == true);

@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Handling;
 /// <param name="Kind">"view" or "projection".</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Journal">The path of its journal's section.</param>
-/// <param name="EventTypes">The types that it has named; none if it takes all events.</param>
+/// <param name="EventTypes">The types that it has listed; empty if it handles all events.</param>
 internal sealed record DeclaredReader(
     string Kind, string Name, string Journal, IReadOnlyList<Type> EventTypes) : IDeclaredPart
 {
@@ -20,7 +20,7 @@ internal sealed record DeclaredReader(
     /// <summary>The class of a projection's handler; null for a function.</summary>
     public Type? Handler { get; init; }
 
-    /// <summary>Its tag, unless it has none, or may start before an event has it.</summary>
+    /// <summary>Its tag; null if it has none, or if it may start before any event has the tag.</summary>
     public string? RequiredTag { get; init; }
 
     public string JournalIn(ActorSystem system) => Journal;

@@ -44,7 +44,7 @@ internal sealed class EventAttempts(HandlerPlan plan)
         _attempts++;
         var details = $"{failed}, whose attempt {_attempts} has failed: {ProjectionText.MessageOf(error)}";
 
-        // A skipped notice would silently leave the erased id in an outside table.
+        // Never skip an erase notice: that would silently leave the erased id in an external table.
         if (_attempts >= plan.AttemptsMax && !failed.IsNotice)
         {
             Warn(error, $"skips {details}");

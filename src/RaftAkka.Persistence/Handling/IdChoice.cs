@@ -5,7 +5,9 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Persistence.Handling;
 
-/// <summary>A host has one among its services for each aggregate.</summary>
+/// <summary>
+/// The id prefix of one aggregate class. The host registers one such service for each class.
+/// </summary>
 internal sealed record AggregatePrefix(Type Class, string IdPrefix);
 
 /// <summary>The persistence ids that the options of a view or a projection name.</summary>

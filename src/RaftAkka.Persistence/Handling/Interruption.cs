@@ -17,7 +17,9 @@ internal sealed record AttemptFailed(PendingEvent Event, Exception Error) : Even
 /// <summary>The worker has no handler. That says nothing about the event, so it is no attempt.</summary>
 internal sealed record HandlerMissing(PendingEvent Event, Exception Error) : EventFailure(Event, Error);
 
-/// <summary>The worker waits for a release that takes the event's class. That is no attempt.</summary>
+/// <summary>
+/// The worker waits for a release that handles the event's class. That does not count as an attempt.
+/// </summary>
 internal sealed record EventWaits(PendingEvent Event, Exception Error) : EventFailure(Event, Error);
 
 /// <summary>Ends a batch with <see cref="EventWaits"/>.</summary>

@@ -11,15 +11,20 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 {
     private const int ShownIdBytesMax = 400;
 
-    /// <summary>Whether a projection may pass over it, and so must first look at other releases.</summary>
+    /// <summary>
+    /// Whether this release might skip the event, so that the projection must first check whether another
+    /// release handles it.
+    /// </summary>
     public bool IsDoubtful { get; init; }
 
-    /// <summary>For a doubtful event, what those releases take; null below feature level 7.</summary>
+    /// <summary>
+    /// For a doubtful event, the classes that the releases handle; null below feature level 7.
+    /// </summary>
     public ReaderLists? Lists { get; init; }
 
     public long SequenceNr => EventFields.OfRecord(Record.Span, out _).SequenceNr;
 
-    /// <summary>Whether this is no event, but the notice of its id's erase.</summary>
+    /// <summary>Whether this is the erase notice of its id instead of an event.</summary>
     public bool IsNotice => EventFields.OfRecord(Record.Span, out _).IsNotice;
 
     /// <summary>A copy of the persistence id, in UTF-8.</summary>

@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Handling;
 
 /// <summary>The classes that the releases of one projection have listed, at one revision.</summary>
 /// <param name="catalog">The catalog.</param>
-/// <param name="reader">The projection, as this release has it.</param>
+/// <param name="reader">The projection, as this release declares it.</param>
 /// <param name="ownEntry">The name of this release's entry.</param>
 internal sealed class ReaderLists(CatalogContent catalog, DeclaredReader reader, string ownEntry)
 {
@@ -20,12 +20,15 @@ internal sealed class ReaderLists(CatalogContent catalog, DeclaredReader reader,
     public long Revision => catalog.Revision;
 
     /// <summary>
-    /// Whether a release takes a class. One without event types takes all, but only counts if it came after
-    /// this one, or this one has none either. Otherwise a first list would wait at every other class.
+    /// Whether any release handles a class. A release without event types handles all classes. But it only
+    /// counts if it came after this release, or if this release has no event types either. Otherwise the
+    /// first release to list event types would wait at every other class.
     /// </summary>
     /// <param name="stored">The stored name of the class.</param>
     /// <param name="id">The event's persistence id.</param>
-    /// <param name="onlyLater">Whether this release has overruled the earlier ones.</param>
+    /// <param name="onlyLater">
+    /// Whether to consider only later releases, because this one excludes the event on purpose.
+    /// </param>
     public bool Takes(string stored, ReadOnlySpan<byte> id, bool onlyLater)
     {
         foreach (var list in _all)

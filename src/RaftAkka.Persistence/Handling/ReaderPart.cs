@@ -9,13 +9,15 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// Records the classes that a view or a projection takes. It refuses one that would skip stored events which
-/// it has taken before, and a projection that would take the offsets of another actor system's.
+/// Records the classes that a view or a projection handles. It refuses a reader that would skip stored events
+/// which it handled before, and a projection that would take over the offsets of another actor system's
+/// projection.
 /// </summary>
 internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, Payloads payloads)
     : ICatalogPart
 {
-    // A refused instance compares again and again, and a search may read the whole journal.
+    // Caches the results, because a refused instance keeps repeating the comparison, and a search may read
+    // the whole journal.
     private readonly Dictionary<StoredType, StoredValue?> _examples = [];
     private readonly UpcastSearch _upcasts = new(reader, journal, payloads);
 
@@ -46,7 +48,8 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
         var ran = lists.ConvertAll(entry => entry.As<ReaderEntry>());
         var same = lists.Find(entry => entry.Name == EntryName)?.As<ReaderEntry>();
 
-        // With a list that has run, this is a restart or a rollback. It only must not convert less than then.
+        // If the same list has run before, this is a restart or a rollback. It must then only convert at
+        // least the same classes as before.
         var taken = same?.Converted ?? ran.SelectMany(one => one.Listed.Concat(one.Converted));
         var conflicts = new List<Conflict>();
         var converted = catalog.StoredClasses().Except(Listed).Where(IsOfEventType).ToList();
@@ -69,8 +72,8 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
         return new Comparison(conflicts, ChangeFor(own, lists, catalog));
     }
 
-    // A release lists a dropped class again. And one that takes all types or more ids must come after the
-    // narrower ones, or their workers would not wait for it.
+    // Puts the entry again in two cases. This release lists a dropped class. Or it handles all types or more
+    // ids, and must come after the narrower releases, so that their workers wait for it.
     private CatalogEntry[] ChangeFor(ReaderEntry own, List<CatalogEntry> lists, CatalogContent catalog)
     {
         if (lists.Find(one => one.Name == EntryName) is not { } entry)
@@ -124,7 +127,7 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
             .ConfigureAwait(false);
     }
 
-    // If the mender fails for the event, the reader stops there, and says why.
+    // An upcaster that fails still counts as converting: the reader then stops at the event, and reports why.
     private bool Converts(StoredValue example) =>
         new EventDecoder(payloads).Decode(example.Record.Span).Failure is null or { IsOfMender: true };
 

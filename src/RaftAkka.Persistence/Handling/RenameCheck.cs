@@ -8,8 +8,8 @@ using RaftAkka.Persistence.Queries;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// Refuses a new projection with the handler of one that the journal still has, and this release lacks. It
-/// would begin at the first event, and repeat all effects.
+/// Refuses what looks like a renamed projection: a new one with the same handler as one that the journal
+/// still has and this release lacks. It would start at the first event, and repeat all effects.
 /// </summary>
 internal sealed class RenameCheck(DeclaredReader reader, JournalClient journal, ActorSystem system)
     : ICatalogPart

@@ -11,8 +11,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// Refuses a new tag of a view or a projection if no event has it, and no adapter can give it to one. A
-/// reader that has run with its tag is never refused, even if all those events are erased.
+/// Refuses a new tag of a view or a projection if no event has it, and no adapter could add it. A reader that
+/// has run with its tag is never refused, even if all those events are erased.
 /// </summary>
 internal sealed class TagCheck(DeclaredReader reader, JournalClient journal, ActorSystem system)
     : ICatalogPart

@@ -7,11 +7,12 @@ namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
 /// Finds the unlisted classes that this release's upcaster or adapters turn into a reader's event types. It
-/// tries the first stored event of each. A class that merely cannot be read may be that of a later release.
+/// tries the first stored event of each class. An unreadable class does not count, because it may belong to a
+/// later release.
 /// </summary>
 internal sealed class UpcastSearch(DeclaredReader reader, JournalClient journal, Payloads payloads)
 {
-    // All events of a class may be erased, and the search delays each start.
+    // Limits the search, because it delays each start, and all events of a class may have been erased.
     private const int EventsMax = 10_000;
 
     private readonly Dictionary<StoredType, bool> _verdicts = [];

@@ -6,8 +6,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Json;
 
 /// <summary>
-/// Compares a value with what Akka's JSON has read from its bytes. Only the members that this serializer is
-/// meant to store count, so private caches, ignored members and the identity of static instances do not.
+/// Compares a value with what Akka's JSON has read from its bytes. Only members that this serializer is meant
+/// to store are compared. Private caches, ignored members and the identity of static instances are not.
 /// </summary>
 internal static class JsonChanges
 {

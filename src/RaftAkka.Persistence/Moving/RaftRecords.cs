@@ -19,8 +19,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
     private const int BatchBytes = 256 * 1024;
     private const int CallsAtOnce = 16;
 
-    // Each instance that starts changes the catalog, also the one that copies, and that must not fail a copy.
-    // So a source's catalog is read once, and a target's counts only as far as this copy has written it.
+    // Every instance changes the catalog when it starts, including the one that copies, and that must not
+    // fail a copy. So the source's catalog is read only once, and of the target's only the entries that this
+    // copy wrote are compared.
     private readonly List<RawCatalogEntry> _importedCatalog = [];
     private IEnumerable<RawCatalogEntry>? _exportedCatalog;
 
@@ -45,7 +46,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         foreach (var (id, page) in ForIds(isImport, id => ReadAsync(isImport, Source.Id, id, 0, 0)))
             if (page.Head > 0) yield return new RawId(id, page.Head);
 
-        // The import of an aggregate needs its mark.
+        // Erase marks come first, because the import of an aggregate needs its mark.
         for (var marks = MarksAfter([]); marks is [.., var last]; marks = MarksAfter(last.Key))
             foreach (var (hash, mark) in marks) yield return RawErase.Of(hash, EraseMark.Decode(mark));
         for (var keys = KeysFrom(new(0, default)); !keys.Groups.IsEmpty; keys = KeysFrom(keys.Next))

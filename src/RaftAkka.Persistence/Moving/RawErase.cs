@@ -12,7 +12,7 @@ internal sealed record RawErase(byte[] IdHash, long Offset, long Erases, long Re
     public static RawErase Of(byte[] idHash, EraseMark mark) =>
         new(idHash, mark.Offset, mark.Erases, mark.Revision, mark.SequenceNr);
 
-    /// <exception cref="InvalidDataException">The journal cannot keep it.</exception>
+    /// <exception cref="InvalidDataException">The record is invalid.</exception>
     public void WriteTo(Packer item)
     {
         using var value = new Packer();

@@ -16,7 +16,7 @@ internal sealed record RawErasedKeys(RawErasedKey[] Keys) : RawRecord
             key => new RawErasedKey(key.Text, key.Outcome is not [], new TimeSpan(key.Record.Expiry))),
     ]);
 
-    /// <exception cref="InvalidDataException">The journal cannot keep it.</exception>
+    /// <exception cref="InvalidDataException">The record is invalid.</exception>
     public void WriteTo(Packer item)
     {
         var keys = Keys.Select(key => new CopiedKey(

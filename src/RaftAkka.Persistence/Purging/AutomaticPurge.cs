@@ -14,8 +14,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Persistence.Purging;
 
 /// <summary>
-/// Purges the journal while one of its servers leads, and adds an overdue purge to that server's health. The
-/// leader does this because every deployment has exactly one, and it needs no permission of an application.
+/// Purges the journal while this server is the leader, and adds an overdue purge to that server's health. The
+/// leader does this because every deployment has exactly one, and it needs no application's permissions.
 /// </summary>
 internal sealed class AutomaticPurge
 {
@@ -46,7 +46,8 @@ internal sealed class AutomaticPurge
     private static async Task LeadAsync(
         HostedGroup server, Term term, LocalGroup group, PurgeSchedule schedule)
     {
-        // The node may still call the handler after its removal. The source has no timer to free.
+        // The token source is not disposed: the node may still call the handler after its removal, and the
+        // source has no timer.
         var ended = new CancellationTokenSource();
         group.ViewChanged += EndUnlessLeading;
         try

@@ -9,8 +9,9 @@ using RaftAkka.Settings;
 namespace RaftAkka.Persistence.Purging;
 
 /// <summary>
-/// One purge of what was deleted before its first run. It purges one server after the other, so that only one
-/// disk is busy at a time. A further run continues an incomplete purge, and rewrites only what it has to.
+/// Purges the data that was deleted before this object's first run. It purges one server after the other, so
+/// that only one disk is busy at a time. A later run resumes an incomplete purge, and rewrites only what it
+/// has to.
 /// </summary>
 /// <param name="raft">The cluster's client.</param>
 /// <param name="journal">Its calls.</param>
@@ -29,7 +30,9 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private Start? _start;
     private Pass? _last;
 
-    /// <summary>How long to wait for each kind of holder; null for the client's timeout.</summary>
+    /// <summary>
+    /// How long to wait for views, for projections and for messages, each; null for the client's timeout.
+    /// </summary>
     public TimeSpan? Patience { get; init; }
 
     /// <exception cref="PurgeFailedException">Something may still have deleted data.</exception>
@@ -70,7 +73,9 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
                 .ConfigureAwait(false);
     }
 
-    /// <summary>Removes from the state what erases have left, also those by the earlier rules.</summary>
+    /// <summary>
+    /// Removes from the state what erases have left behind, including erases under the earlier rules.
+    /// </summary>
     public static async Task PrepareAsync(JournalClient journal, CancellationToken token)
     {
         await journal.AdoptRulesAsync(token).ConfigureAwait(false);
@@ -161,10 +166,13 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     /// <summary>What the purge covers. The erases are null for servers of 0.8.0.</summary>
     private sealed record Start(long Time, Unpurged? Erases, long LastOffset);
 
-    /// <summary>The entry through which a run purges the servers, and what their state still keeps.</summary>
+    /// <summary>
+    /// The log index through which a run purges the servers, and which holders of erased data remain.
+    /// </summary>
     private sealed record Pass(LogIndex Through, bool HasViews, bool HasMessages, int Projections)
     {
-        // A later entry makes every server rewrite its state again, which only pays once a holder is gone.
+        // A later entry makes every server rewrite its state again, which is only worthwhile once a holder is
+        // gone.
         public Pass Next(Pass now) =>
             (HasViews && !now.HasViews) || (HasMessages && !now.HasMessages) || now.Projections < Projections
                 ? now

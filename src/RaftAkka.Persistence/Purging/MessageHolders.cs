@@ -6,8 +6,8 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Purging;
 
 /// <summary>
-/// Names the messages from and to erased ids. They outlive the erase, so no purge can remove their bytes
-/// before they have arrived or are dropped.
+/// Lists the pending messages from and to erased ids. They outlive the erase, so no purge can remove their
+/// bytes before they have been delivered or dropped.
 /// </summary>
 internal static class MessageHolders
 {
@@ -18,7 +18,9 @@ internal static class MessageHolders
     /// <param name="journal">A journal with feature level 7.</param>
     /// <param name="patience">How long to wait for the messages that are under way.</param>
     /// <param name="token">Ends the wait.</param>
-    /// <returns>A line for each of the first messages that stay, with its commands.</returns>
+    /// <returns>
+    /// A line for each of the first messages that remain, with the commands that resolve it.
+    /// </returns>
     public static async Task<List<string>> ExplainAsync(
         JournalClient journal, TimeSpan patience, CancellationToken token)
     {

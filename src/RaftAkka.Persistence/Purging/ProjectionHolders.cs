@@ -6,7 +6,7 @@ using RaftAkka.Persistence.Projections;
 namespace RaftAkka.Persistence.Purging;
 
 /// <summary>
-/// Names the projections for which the journal keeps deleted events or erased ids. No purge can remove those
+/// Lists the projections for which the journal keeps deleted events or erased ids. No purge can remove those
 /// bytes before the projection has passed them.
 /// </summary>
 internal static class ProjectionHolders
@@ -17,7 +17,7 @@ internal static class ProjectionHolders
     /// <param name="through">The last offset that the purge covers.</param>
     /// <param name="patience">How long the projections may all make no progress.</param>
     /// <param name="token">Ends the wait.</param>
-    /// <returns>A line for each projection that stays behind, with its commands.</returns>
+    /// <returns>A line for each projection that lags behind, with the commands that resolve it.</returns>
     public static async Task<List<string>> ExplainAsync(
         JournalClient journal, long through, TimeSpan patience, CancellationToken token)
     {
@@ -38,7 +38,8 @@ internal static class ProjectionHolders
         }
     }
 
-    // The text of a failure may have the erased id, and this line goes to the leader's log.
+    // Leaves out the failure's text, because it may contain the erased id, and this line goes to the leader's
+    // log.
     private static string Explain(string name, ProjectionRecord record) =>
         $"The projection '{name}' has yet to handle deleted events or an erase. "
         + (record.IsPaused ? $"It is paused: run 'raftakka-journal projections resume {name}'."

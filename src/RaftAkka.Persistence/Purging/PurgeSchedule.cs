@@ -4,7 +4,7 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Persistence.Purging;
 
-/// <summary>Decides when one server begins, repeats and reports a purge. Thread-safe.</summary>
+/// <summary>Decides when one server starts, retries and reports a purge. Thread-safe.</summary>
 /// <param name="within">The setting <c>purge-within</c>.</param>
 /// <param name="clock">The server's clock.</param>
 internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
@@ -13,7 +13,7 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
     private long? _began;
 
     // Below feature level 7, the journal stores neither an erase's time nor a purge. This server then
-    // remembers what it has purged, and since when it knows of more.
+    // remembers what it has purged, and when it first learned of further erases.
     private Unpurged? _purged;
     private long? _knownSince;
 
@@ -39,7 +39,7 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
     {
         lock (_lock)
         {
-            // If the erases' age is unknown, purge soon, because each restart would begin the wait again.
+            // If the erases' age is unknown, purge soon, because each restart would reset the wait.
             var isOld = waiting.Revision == 0 && _purged is null;
             var wait = isOld ? Share(within, 2, TimeSpan.FromHours(1)) : within / 2;
 
@@ -51,7 +51,7 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
         }
     }
 
-    /// <param name="waiting">What has waited at the purge's start.</param>
+    /// <param name="waiting">The erases that were waiting when the purge started.</param>
     public void OnPurged(Unpurged waiting)
     {
         lock (_lock) (_purged, _knownSince) = (waiting, null);
@@ -65,7 +65,8 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
     /// <summary>The text for the server's health; null if no purge is overdue.</summary>
     public string? ExplainDelay(Unpurged? waiting, bool isLeader)
     {
-        // Without a record, a follower never learns of the leader's purge.
+        // Below feature level 7 nothing records a purge, so a follower never learns that the leader has run
+        // one.
         if (waiting is null || (waiting.Revision == 0 && !isLeader)) return null;
 
         lock (_lock)

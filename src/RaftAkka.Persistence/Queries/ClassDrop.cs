@@ -39,7 +39,8 @@ internal static class ClassDrop
         await WakeAsync(journal, ProjectionClient.KeyOf(name), token).ConfigureAwait(false);
     }
 
-    // The end of its claim ends a worker's back-off, and takes its advice out of the status.
+    // Ends the claims of failing workers. That cuts their back-off short, and clears their failure from the
+    // status.
     private static async Task WakeAsync(JournalClient journal, byte[] name, CancellationToken token)
     {
         if (await journal.QueryAsync(new ReadProgress(name), token).ConfigureAwait(false)

@@ -18,7 +18,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
 {
     /// <summary>
     /// For an id, the offset of the reader's last event. It is 0 if the reader's sequence number is up to
-    /// date, and null if nobody knows.
+    /// date, and null if that is unknown.
     /// </summary>
     public long? LastOffset { get; init; } = 0;
 

@@ -14,10 +14,10 @@ namespace RaftAkka.Persistence.Queries;
 /// </summary>
 public sealed class MessageClient
 {
-    // So many fit a command, even with the longest names.
+    // This many edits fit in one command, even with the longest names.
     private const int BatchMax = 500;
 
-    // The servers write each message again with its payload.
+    // Limits a batch by its payloads, because the servers rewrite each message with its payload.
     private const int BatchBytesMax = 256 * 1024;
 
     private readonly Func<JournalClient> _journal;
@@ -25,8 +25,8 @@ public sealed class MessageClient
     internal MessageClient(Func<JournalClient> journal) => _journal = journal;
 
     /// <summary>
-    /// Lists the pending messages, and the reminders that have had an attempt or are parked, by recipient
-    /// and key. A list of only the failing or the parked ones does not read the others.
+    /// Lists the pending messages, and the reminders that have had an attempt or are parked, by recipient and
+    /// key. A filter for failing or parked messages uses an index, and does not read the others.
     /// </summary>
     public IAsyncEnumerable<MessageInfo> ListAsync(
         MessageFilter? filter = null, CancellationToken cancellationToken = default)
@@ -44,7 +44,7 @@ public sealed class MessageClient
     }
 
     /// <summary>
-    /// Delivers a message now, also a parked one, and resets its failures to 0. It still waits behind its
+    /// Delivers a message now, even if it is parked, and resets its failures to 0. It still waits behind its
     /// sender's earlier messages, for the limit of its type, and for the end of a pause.
     /// </summary>
     /// <returns>False if no such message is pending.</returns>
@@ -53,8 +53,10 @@ public sealed class MessageClient
         await ChangeAsync(MessageAction.Retry, recipient, key, cancellationToken).ConfigureAwait(false)
             is not null;
 
-    /// <summary>Retries many messages. Unless the filter has a state, it takes the failing ones.</summary>
-    /// <returns>Their number.</returns>
+    /// <summary>
+    /// Retries all messages that match a filter. If the filter has no state, it retries the failing ones.
+    /// </summary>
+    /// <returns>The number of retried messages.</returns>
     public async Task<long> RetryAllAsync(
         MessageFilter? filter = null, CancellationToken cancellationToken = default)
     {
@@ -76,8 +78,8 @@ public sealed class MessageClient
     }
 
     /// <summary>
-    /// Keeps a message, and ends its attempts until a retry. Its sender's later messages to that recipient
-    /// wait behind it.
+    /// Stops delivering a message until it is retried, but keeps it. Its sender's later messages to that
+    /// recipient wait behind it.
     /// </summary>
     /// <returns>False if no such message is pending.</returns>
     public async Task<bool> ParkAsync(
@@ -85,20 +87,22 @@ public sealed class MessageClient
         await ChangeAsync(MessageAction.Park, recipient, key, cancellationToken).ConfigureAwait(false)
             is not null;
 
-    /// <summary>Removes a message, whose effect is lost for good. Its sender's next one runs now.</summary>
+    /// <summary>
+    /// Removes a message permanently, without handling it. Its sender's next message runs now.
+    /// </summary>
     /// <returns>The removed message; null if no such message is pending.</returns>
     public Task<MessageInfo?> DropAsync(
         string recipient, string key, CancellationToken cancellationToken = default) =>
         ChangeAsync(MessageAction.Drop, recipient, key, cancellationToken);
 
-    /// <summary>Stops the delivery of messages and reminders. Commands, queries and views go on.</summary>
+    /// <summary>Stops the delivery of messages and reminders. Commands, queries and views continue.</summary>
     /// <param name="className">The recipients' class; null for all classes and all projections.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="KeyNotFoundException">The journal knows no such class.</exception>
     public Task PauseAsync(string? className = null, CancellationToken cancellationToken = default) =>
         SetPausedAsync(className, isPaused: true, cancellationToken);
 
-    /// <summary>Ends the pause with the same argument. Any other pause stays.</summary>
+    /// <summary>Ends the pause that was started with the same argument. Other pauses remain.</summary>
     /// <exception cref="KeyNotFoundException">The journal knows no such class.</exception>
     public Task ResumeAsync(string? className = null, CancellationToken cancellationToken = default) =>
         SetPausedAsync(className, isPaused: false, cancellationToken);

@@ -5,7 +5,7 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Queries;
 
-/// <summary>What keeps a message in the journal.</summary>
+/// <summary>Why a message is still in the journal.</summary>
 public enum MessageState
 {
     /// <summary>It is on its way, or waits behind an earlier message of its sender.</summary>
@@ -14,14 +14,14 @@ public enum MessageState
     /// <summary>It waits for its turn under the limit of its type.</summary>
     Paced,
 
-    /// <summary>It has an error, and comes again after a back-off.</summary>
+    /// <summary>It has failed, and is retried after a back-off.</summary>
     Failing,
 
-    /// <summary>It gets no attempt until an operator retries it.</summary>
+    /// <summary>It is not delivered until an operator retries it.</summary>
     Parked,
 }
 
-/// <summary>Chooses messages. A member that is null chooses all.</summary>
+/// <summary>Selects messages. A property that is null matches all messages.</summary>
 public sealed record MessageFilter
 {
     /// <summary>The name of the recipient's class: an aggregate's region, a shard type or an actor.</summary>
@@ -47,7 +47,9 @@ public sealed record MessageInfo
     /// <summary>The class and the id, such as <c>order/42</c>, or the name of an actor.</summary>
     public string Recipient => Stored.Recipient;
 
-    /// <summary>Tells the messages of one recipient apart. For a reminder, it is its name.</summary>
+    /// <summary>
+    /// Identifies the message among those of its recipient. For a reminder, this is the reminder's name.
+    /// </summary>
     public string Key => Stored.Key;
 
     /// <summary>The persistence id that has sent or scheduled it; null if there is none.</summary>
@@ -56,10 +58,10 @@ public sealed record MessageInfo
     /// <summary>The stored name of its type; empty if its serializer stores none.</summary>
     public string Type { get; }
 
-    /// <summary>What its serializer has written.</summary>
+    /// <summary>The serialized message.</summary>
     public ReadOnlyMemory<byte> Payload { get; }
 
-    /// <summary>What keeps it in the journal.</summary>
+    /// <summary>Why it is still in the journal.</summary>
     public MessageState State => Status switch
     {
         { IsParked: true } => MessageState.Parked,

@@ -170,19 +170,22 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// Lets a paused projection continue. After a restore or a forced recovery, it also accepts that the
-    /// projection may have handled lost events, which ends that warning of its health check. Safe to repeat.
+    /// Lets a paused projection continue. After a restore or a forced recovery, it also acknowledges that the
+    /// projection may have handled lost events, which clears that warning from its health check. Safe to
+    /// repeat.
     /// </summary>
     public Task ResumeAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeAsync(name, own => new ResumeProjection(own), cancellationToken);
 
     /// <summary>
-    /// Lets a projection begin again, and deletes its totals and its records of skipped events. The handler
-    /// gets the events again, but the journal stores its emitted events, reminders and messages only for the
-    /// events that it has never handled. A paused projection stays paused.
+    /// Restarts a projection from an offset, and deletes its totals and its records of skipped events. The
+    /// handler gets the events again, but the journal stores its emitted events, reminders and messages only
+    /// for the events that it has never handled. A paused projection stays paused.
     /// </summary>
     /// <param name="name">The projection's name.</param>
-    /// <param name="afterOffset">It begins after it; <see cref="long.MaxValue"/> for the end.</param>
+    /// <param name="afterOffset">
+    /// The projection resumes after this offset; <see cref="long.MaxValue"/> for the end.
+    /// </param>
     /// <param name="cancellationToken">Ends the call unless it was sent.</param>
     /// <exception cref="ArgumentOutOfRangeException">The journal has no such offset.</exception>
     /// <exception cref="CommandNotAppliedException">The journal lacks feature level 7.</exception>
@@ -193,23 +196,27 @@ public class ProjectionClient
     /// <inheritdoc cref="ResetAsync(string, long, CancellationToken)"/>
     /// <param name="name">The projection's name.</param>
     /// <param name="repeatEffects">
-    /// Whether all events get their emitted events, reminders and messages again, until the next reset.
+    /// Whether the emitted events, reminders and messages are stored again for all events, until the next
+    /// reset.
     /// </param>
-    /// <param name="afterOffset">It begins after it; <see cref="long.MaxValue"/> for the end.</param>
+    /// <param name="afterOffset">
+    /// The projection resumes after this offset; <see cref="long.MaxValue"/> for the end.
+    /// </param>
     /// <param name="cancellationToken">Ends the call unless it was sent.</param>
     public Task ResetAsync(
         string name, bool repeatEffects, long afterOffset = 0, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterOffset);
 
-        // No event comes again after a reset to the end, so that one needs no feature level.
+        // A reset to the end replays no event, so it needs no feature level.
         return repeatEffects || afterOffset == long.MaxValue
             ? ChangeAsync(name, own => new ResetProjection(own, afterOffset), cancellationToken)
             : ResetWithoutRepeatsAsync(name, afterOffset, cancellationToken);
     }
 
     /// <summary>
-    /// Removes all of a projection but its emitted events. It first waits up to 5 s for a sign of a worker.
+    /// Removes a projection, but keeps the events that it has emitted. It first waits up to 5 s to detect a
+    /// running worker.
     /// </summary>
     /// <exception cref="InvalidOperationException">An instance still runs it.</exception>
     public async Task RemoveAsync(string name, CancellationToken cancellationToken = default)
@@ -229,7 +236,7 @@ public class ProjectionClient
 
     /// <summary>
     /// Drops a class from those that releases have listed for a projection. A worker that lacks the class
-    /// then passes over its events. A release that has the class lists it again when it starts.
+    /// then ignores its events. A release that has the class lists it again when it starts.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="eventClass">The stored name, as the status and the health check give it.</param>

@@ -6,8 +6,8 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Queries;
 
 /// <summary>
-/// Refuses a start at which a query would skip events. Every read is linearizable, so a replica that lags
-/// causes no refusal.
+/// Refuses a start position from which a query would skip events. Every read is linearizable, so a replica
+/// that lags causes no refusal.
 /// </summary>
 internal static class QueryStart
 {
@@ -19,12 +19,16 @@ internal static class QueryStart
                 + "events in between. Pass an offset of this journal.");
     }
 
-    /// <summary>A server cannot do this, because it takes the query for the recovery of an actor.</summary>
+    /// <summary>
+    /// The client checks this, because a server cannot tell the query from the recovery of an actor.
+    /// </summary>
     /// <param name="client">The journal.</param>
     /// <param name="id">The persistence id.</param>
     /// <param name="after">The sequence number of the reader's last event, above 0.</param>
     /// <param name="first">The query's first page.</param>
-    /// <param name="isBare">Whether the reader has said nothing about the age of that number.</param>
+    /// <param name="isBare">
+    /// Whether the reader gave no offset, so that the number may be from before an erase or a restore.
+    /// </param>
     /// <param name="token">Ends the reads.</param>
     public static async Task CheckNumberAsync(
         JournalClient client, byte[] id, long after, Page first, bool isBare, CancellationToken token)

@@ -7,16 +7,16 @@ namespace RaftAkka.Persistence.Queries;
 /// <summary>An instance still runs the projection.</summary>
 internal sealed class ProjectionRunsException(string message) : InvalidOperationException(message);
 
-/// <summary>Tells a live worker's claim from that of a process which has ended.</summary>
+/// <summary>Distinguishes a live worker's claim from the claim of a process that has died.</summary>
 internal static class WorkerProbe
 {
-    // A worker looks at its claim every second, and waits for a canceled handler for two.
+    // A worker checks its claim every second, and waits up to two seconds for a canceled handler.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// Ends the first worker's claim, which a live worker makes again. In a pause, workers hold no claims, so
-    /// it asks that worker to confirm the pause again.
+    /// Ends the first worker's claim, and waits for a live worker to claim again. During a pause, workers
+    /// hold no claims, so this asks that worker to confirm the pause again.
     /// </summary>
     public static async Task<bool> HasLiveWorkerAsync(
         this JournalClient journal, byte[] name, CancellationToken token)

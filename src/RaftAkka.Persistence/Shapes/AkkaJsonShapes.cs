@@ -25,7 +25,7 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
                 Item = indexOf(list.CollectionItemType ?? typeof(object)),
             },
 
-            // A key is a text, also that of an enum.
+            // A dictionary key is stored as a string, even if it is an enum.
             JsonDictionaryContract pairs => TypeShape.Of(type, TypeKind.Collection) with
             {
                 Key = indexOf(typeof(object)),
@@ -67,7 +67,7 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
             : MissingValue.Of(
                 owner.UnderlyingType, source, parameter, shape, () => (ReadWithout(owner, property), true));
 
-        // The constant of a nullable enum is its number, and that of a struct's default is null.
+        // Reflection returns a nullable enum's default as a number, and a struct's default as null.
         var declared = parameter is { HasDefaultValue: true, DefaultValue: { } constant }
             ? ValueOutline.Of(shape.Type.IsEnum ? Enum.ToObject(shape.Type, constant) : constant, shape)
             : default;

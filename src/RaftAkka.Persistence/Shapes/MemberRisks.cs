@@ -12,7 +12,7 @@ internal static class MemberRisks
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <param name="type">The owner of the members.</param>
-    /// <param name="isTyped">Whether typed values read it, and not Akka's JSON.</param>
+    /// <param name="isTyped">Whether the typed-value serializer reads it, as opposed to Akka's JSON.</param>
     /// <param name="isWritten">Whether this release also writes with that serializer.</param>
     public static IEnumerable<TypeRisk> Of(TypeHistory type, bool isTyped, bool isWritten)
     {
@@ -92,7 +92,8 @@ internal static class MemberRisks
             || type.Ran[^1] is not { Kind: TypeKind.Object, Members: { } members } newest)
             return [];
 
-        // Typed values refuse an unknown member, so the previous release reads no value of a reshaped class.
+        // Typed values refuse an unknown member, so the previous release cannot silently misread a class that
+        // has a new mandatory member.
         if (isTyped && today.Members?.Any(one => one.LacksDefault && !newest.Covers(one)) == true) return [];
 
         return

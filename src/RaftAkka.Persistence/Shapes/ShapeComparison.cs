@@ -7,8 +7,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Shapes;
 
 /// <summary>
-/// Finds the changes of a class that its serializer would not notice. A meaning that any earlier shape has
-/// had is no risk, because the cluster has already run with it.
+/// Finds the changes of a class that its serializer would accept silently. Going back to the meaning of any
+/// earlier shape is no risk, because the cluster has already run with it.
 /// </summary>
 internal static class ShapeComparison
 {

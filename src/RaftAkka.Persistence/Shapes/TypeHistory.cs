@@ -1,8 +1,8 @@
 namespace RaftAkka.Persistence.Shapes;
 
 /// <summary>
-/// One of today's types, with the type that each earlier shape has in its place. The names of nested classes
-/// are not stored, so only the way from the root tells which types are versions of each other.
+/// One of today's types, with the type at the same position in each earlier shape. The names of nested
+/// classes are not stored, so only the path from the root tells which types are versions of each other.
 /// </summary>
 internal sealed class TypeHistory
 {
@@ -14,7 +14,9 @@ internal sealed class TypeHistory
 
     public TypeShape Today { get; }
 
-    /// <summary>One type for each earlier shape, oldest first; null where a shape lacks this place.</summary>
+    /// <summary>
+    /// One type for each earlier shape, oldest first; null where a shape has no type at this position.
+    /// </summary>
     public TypeShape?[] Ran { get; }
 
     /// <summary>The earlier versions, newest first.</summary>
@@ -60,7 +62,8 @@ internal sealed class TypeHistory
 
         TypeHistory At(string place, int type, int?[] earlier)
         {
-            // A risk of a string names its member, so two members do not share that history.
+            // The risk of a string is reported by its member's name, so two string members must not share a
+            // history.
             var isText = today.Types[type].Kind is TypeKind.String or TypeKind.Bytes;
             var key = $"{type} {string.Join(',', earlier)} {(isText ? place : "")}";
             return all.TryGetValue(key, out var known) ? known : all[key] = new(

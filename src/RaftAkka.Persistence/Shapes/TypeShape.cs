@@ -68,7 +68,9 @@ internal sealed record TypeShape(string Name, string Kind)
         _ => Of(type, type == typeof(string) ? TypeKind.String : TypeKind.Other),
     };
 
-    /// <summary>Sorts first and converts then, so that the indexes of types follow the names.</summary>
+    /// <summary>
+    /// Sorts before it converts, so that types get their indexes in the order of the names.
+    /// </summary>
     public static OrderedDictionary<string, TValue>? Sorted<T, TValue>(
         IEnumerable<(string Name, T Value)> all, Func<T, TValue> convert)
     {
@@ -78,7 +80,9 @@ internal sealed record TypeShape(string Name, string Kind)
         return sorted.Count > 0 ? sorted : null;
     }
 
-    /// <summary>The member that reads a stored name. Capitals and leading underscores may differ.</summary>
+    /// <summary>
+    /// The member that reads a stored name. Letter case and leading underscores may differ.
+    /// </summary>
     public MemberShape? Find(string name) =>
         Members?.FirstOrDefault(one => one.Name == name || one.JsonName == name)
         ?? Members?.FirstOrDefault(one => one.IsNamed(name));
@@ -102,16 +106,19 @@ internal sealed record TypeShape(string Name, string Kind)
 [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
 internal sealed record MemberShape(string Name, int Type)
 {
-    /// <summary>Its name in the JSON form, if that is another one.</summary>
+    /// <summary>Its name in the JSON form, if that differs.</summary>
     public string? JsonName { get; init; }
 
     /// <summary>The stored names of other properties whose setters fill this member.</summary>
     public IReadOnlyList<string>? Setters { get; init => field = value is [] ? null : value; }
 
-    /// <summary>The <see cref="ValueOutline"/> that it gets if it is missing; undefined if unknown.</summary>
+    /// <summary>
+    /// The <see cref="ValueOutline"/> of its value when it is missing from the stored data; undefined if
+    /// unknown.
+    /// </summary>
     public JsonElement Default { get; init; }
 
-    /// <summary>Whether its class does not say what it gets if it is missing.</summary>
+    /// <summary>Whether its class declares no default for it.</summary>
     public bool LacksDefault { get; init; }
 
     /// <summary>The default of its parameter, if the serializer ignores that; otherwise undefined.</summary>
@@ -120,10 +127,12 @@ internal sealed record MemberShape(string Name, int Type)
     /// <summary>Whether this release may write a value without the member.</summary>
     public bool MayBeOmitted { get; init; }
 
-    /// <summary>Whether this release is right without the member, or refuses a value that lacks it.</summary>
+    /// <summary>
+    /// Whether this release works correctly without the member, or refuses a value that lacks it.
+    /// </summary>
     public bool MayBeRemoved { get; init; }
 
-    /// <summary>The assembly of another library whose private field it is.</summary>
+    /// <summary>If it is a private field of a third-party library, the name of that assembly.</summary>
     public string? Library { get; init; }
 
     public bool IsNamed(string name) =>

@@ -35,7 +35,8 @@ internal static class ValueRisks
             writer => writer.Kind == TypeKind.Enum && earlier.Contains(writer),
             part => part.Json.ValueKind == JsonValueKind.String && part.Json.ValueEquals(name));
 
-    // In a row of numbers, 3 only happens to be 1 | 2. So one version must leave the gaps that bits leave.
+    // Among consecutive numbers, 3 equals 1 | 2 only by chance. So at least one version must have gaps
+    // between its numbers, as flags do.
     private static bool IsRedefined(string name, TypeShape old, TypeShape today) =>
         PartsOf(name, old) is [_, _, ..] before && PartsOf(name, today) is [_, _, ..] now
         && !before.SequenceEqual(now) && (LooksLikeBits(old) || LooksLikeBits(today));
