@@ -12,6 +12,8 @@ internal interface IGuardedMachine
     /// <summary>Whether its data needs a password.</summary>
     bool RequiresLogin { get; }
 
-    /// <summary>What a client at a port without TLS is then told, without a full stop.</summary>
+    /// <summary>
+    /// The error for a client at a port without TLS while a password is needed, without a final period.
+    /// </summary>
     string LoginRefusal { get; }
 }

@@ -3,7 +3,7 @@ namespace RaftAkka.Protocol;
 /// <summary>The releases before 0.8.0, whose data opens, but whose servers are no supported peers.</summary>
 internal static class OldReleases
 {
-    /// <summary>The way out, for every message about such a server.</summary>
+    /// <summary>The advice in every message about such a server.</summary>
     public const string Advice =
         "Upgrade all servers to 0.8.0 first, or stop them all and start them with this release.";
 

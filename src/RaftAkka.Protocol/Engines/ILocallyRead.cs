@@ -1,6 +1,8 @@
 namespace RaftAkka.Protocol.Engines;
 
-/// <summary>A machine on disk whose state other code of its process reads without a message.</summary>
+/// <summary>
+/// A state machine on disk whose state other code in the same process can read directly, without a message.
+/// </summary>
 internal interface ILocallyRead
 {
     /// <summary>The server calls it once, before it opens a state.</summary>

@@ -15,8 +15,8 @@ internal enum LeaderCommandKind : byte
     SkipRevisions = 2,
 
     /// <summary>
-    /// A journal pauses its deliveries and projections, because its restore has asked for that. A restore
-    /// appends this kind and the following ones to the restored log. Their number is 1.
+    /// A journal pauses its deliveries and projections, because the restore requested it. A restore appends
+    /// this kind and the following ones to the restored log. Their number is 1.
     /// </summary>
     PauseRestored = 3,
 
@@ -46,7 +46,7 @@ internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Numbe
     /// <summary>The rest of a <see cref="LeaderCommandKind.RepeatErase"/>, in the journal's format.</summary>
     public ReadOnlyMemory<byte> Data { get; init; }
 
-    /// <summary>Whether a restore has written it, for a journal alone.</summary>
+    /// <summary>Whether a restore has written it. Only a journal has such commands.</summary>
     public bool IsFromRestore => Kind >= LeaderCommandKind.PauseRestored;
 
     /// <summary>What the state machine gets for the entry with this command.</summary>

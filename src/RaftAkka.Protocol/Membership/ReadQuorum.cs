@@ -1,11 +1,11 @@
 namespace RaftAkka.Protocol.Membership;
 
-/// <summary>A voter, and the disk with which it counts.</summary>
+/// <summary>A voter, and the id of the disk that the configuration records for it.</summary>
 internal readonly record struct VoterDisk(ServerId Server, DiskId Disk);
 
 /// <summary>
-/// The servers that can confirm a read which a leader has answered without a round: the leader, its term, and
-/// the voters of its configuration at that moment. Immutable.
+/// The servers that can confirm a read which a leader has answered without a heartbeat round: the leader, its
+/// term, and the voters of its configuration at that moment. Immutable.
 /// </summary>
 internal sealed class ReadQuorum
 {

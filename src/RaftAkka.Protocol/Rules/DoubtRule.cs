@@ -8,8 +8,8 @@ namespace RaftAkka.Protocol.Rules;
 /// longer shows what a candidate must have (§5.4.1). Deviation: the paper assumes stable storage.
 /// </summary>
 /// <remarks>
-/// One loss escapes these rules. If the cut includes a change of voters, and the server was the only voter
-/// before, entries that only the new voters have can be lost.
+/// These rules do not cover one case. If the cut includes a change of voters, and the server was the only
+/// voter before, entries that only the new voters have can be lost.
 /// </remarks>
 internal static class DoubtRule
 {

@@ -55,7 +55,8 @@ internal static class StartRule
         var yields = needsNoVotes && facts.News == ClusterNews.HasWritten;
         var listens = needsNoVotes && !facts.HasListened;
 
-        // It still votes, so one server that is told is enough. Restored entries are the operator's order.
+        // A waiting server still votes, so an init at one server is enough. Restored entries count as the
+        // operator's consent.
         var awaitsInit = facts is { Log: OwnLog.Empty, LacksPermit: true };
         var ofSettings = awaitsInit ? Wait(StartReason.AwaitsInit) : ByList(facts);
         var decision =

@@ -4,14 +4,14 @@ namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
 /// A client asks a follower for its term, while it sends queries to the leader. The follower is then a
-/// witness of that try. Only for servers with <see cref="ClientConnected.SupportsWitnesses"/>. Answered with
-/// <see cref="TermReply"/>, and so is a duplicate.
+/// witness of that attempt. Only for servers with <see cref="ClientConnected.SupportsWitnesses"/>. Answered
+/// with <see cref="TermReply"/>, and so is a duplicate.
 /// </summary>
-/// <param name="Batch">The number of the try at the leader.</param>
+/// <param name="Batch">The number of the attempt at the leader.</param>
 internal sealed record AskTerm(long Batch) : IClientRequest;
 
 /// <summary>A server's term and disk at a moment after the question was sent.</summary>
-/// <param name="Batch">The number in the question. The reply proves nothing for any other try.</param>
+/// <param name="Batch">The number in the question. The reply proves nothing for any other attempt.</param>
 /// <param name="Server">The answering server.</param>
 /// <param name="Term">Its term; 0 if it has not recovered its log, is refused, or leads.</param>
 /// <param name="Disk">The disk with its log.</param>
