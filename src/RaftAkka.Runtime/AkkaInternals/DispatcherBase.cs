@@ -16,7 +16,7 @@ internal abstract class DispatcherBase(MessageDispatcherConfigurator configurato
     /// <summary>Sets the time from the stop of the last actor to <see cref="OnShutdown"/>.</summary>
     protected void ShutDownAfter(TimeSpan timeout) => ShutdownTimeout = timeout;
 
-    /// <summary>Learns of a new actor, before its mailbox runs for the first time.</summary>
+    /// <summary>Is called for each new actor, before its mailbox runs for the first time.</summary>
     protected virtual void OnAttach(ActorPath actor, IRunnable mailbox)
     {
     }

@@ -1,19 +1,19 @@
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// Decides whether a thread looks for the next packet for a moment before it sleeps. Waking a halted core
-/// takes longer than handling a message, but polling only pays off if the packet comes. So it needs a long
-/// series of short pauses, which the few packets of one request never are. Threads may race for the score,
+/// Decides whether a thread spins briefly for the next packet before it sleeps. Waking a halted core takes
+/// longer than handling a message, but polling only pays off if the packet comes. So it needs a long series
+/// of short pauses, which the few packets of a single request never produce. Threads may race for the score,
 /// because a lost update only moves the decision by one packet.
 /// </summary>
 internal sealed class BusyPolling
 {
-    /// <summary>A thread polls at most this long. A pause is short if it has not been longer.</summary>
+    /// <summary>A thread polls at most this long. A pause of up to this length counts as short.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromMicroseconds(250);
 
     private const int ScoreMin = 16, ScoreMax = 32, CostOfLongPause = 8;
 
-    // Nothing of a series counts after this pause.
+    // A pause of this length resets the score.
     private static readonly TimeSpan Idle = TimeSpan.FromMilliseconds(1);
 
     private int _score;

@@ -9,15 +9,16 @@ namespace RaftAkka.Dispatch;
 
 /// <summary>
 /// The threads that wait for RaftAkka's sockets on Linux, all on one epoll set. The kernel wakes one, which
-/// reads, runs the actors and answers. .NET's thread would first wake another one. Its public switch against
-/// that applies to all sockets, so a library that blocks after an <c>await</c> would stop Raft, too.
+/// reads, runs the actors and answers. .NET's socket thread would first hand off to another thread. Its
+/// public switch for inline completions applies to all sockets, so a library that blocks after an
+/// <c>await</c> would stop Raft, too.
 /// </summary>
 /// <remarks>
 /// One thread is always free of work that may block. If no further thread can start for that, such work goes
 /// to the pool. Like .NET's own, the threads last as long as the process.
 /// </remarks>
 /// <param name="set">The epoll set.</param>
-/// <param name="threadsMax">The most threads.</param>
+/// <param name="threadsMax">The maximum number of threads.</param>
 internal sealed class SocketThreads(Epoll set, int threadsMax)
 {
     public const string Name = "raft-sockets";
@@ -32,7 +33,8 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     [ThreadStatic]
     private static Reader? _current;
 
-    // Only those that wait, so that a socket whose opening has failed leaves nothing here. Also the lock.
+    // Contains only the watches that are waiting, so that a socket that failed to open leaks nothing. Also
+    // serves as the lock.
     private readonly Dictionary<long, SocketWatch> _watches = [];
     private readonly Lock _starting = new();
     private readonly BusyPolling _polling = new();
@@ -42,12 +44,16 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     private long _lastEnd;
     private bool _isPolling;
 
-    /// <summary>Null on other systems, and while no descriptor or thread is free for the first.</summary>
+    /// <summary>
+    /// Null on other operating systems, and while no file descriptor or thread is available to start the
+    /// first thread.
+    /// </summary>
     public static SocketThreads? Shared
     {
         get
         {
-            // An application's load runs on the pool. Our executables have none but that of these threads.
+            // In an application, the main work runs on the pool. In our own executables, these threads do all
+            // of it.
             var readers = OwnProcess.IsDeclared ? Math.Max(1, Environment.ProcessorCount / 2) : 1;
             lock (Creating)
             {
@@ -59,7 +65,7 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
 
     /// <summary>
     /// Whether the caller runs on one of these threads. It then receives only once for each event, so that a
-    /// flooded socket cannot keep it from the others. Any other thread takes what has come meanwhile.
+    /// flooded socket cannot starve the others. Any other thread also reads what has arrived meanwhile.
     /// </summary>
     public static bool IsCurrent => _current is not null;
 
@@ -69,20 +75,25 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     /// <summary>Starts a thread, or throws as <see cref="Thread.Start()"/> does.</summary>
     public Action<Thread> StartThread { get; init; } = static thread => thread.UnsafeStart();
 
-    /// <summary>Whether a thread polls before it sleeps. An application needs its cores itself.</summary>
+    /// <summary>
+    /// Whether a thread polls before it sleeps. Never in an application, which needs the cores for its own
+    /// work.
+    /// </summary>
     private bool PollsBusily => _polling.PaysOff && !_servesApplication && Environment.ProcessorCount > 1;
 
     /// <summary>
-    /// Runs work that may block after this thread's callback, when the socket is waited for again and no
-    /// actor is left in the <see cref="RunQueue"/>.
+    /// Runs work that may block on this thread, after its current callback. By then the socket is armed
+    /// again, and no actor is left in the <see cref="RunQueue"/>.
     /// </summary>
     /// <returns>False outside of a callback on these threads, and if other work already follows it.</returns>
     public static bool TryFollow(IThreadPoolWorkItem work) => _current?.TryFollow(work) == true;
 
-    /// <summary>Ends busy polling for good, because this process is more than a client.</summary>
+    /// <summary>Turns busy polling off permanently, because this process is more than a client.</summary>
     public static void OnApplication() => _servesApplication = true;
 
-    /// <summary>Call it after disposing a socket whose <see cref="SocketWatch"/> is out of reach.</summary>
+    /// <summary>
+    /// Call it after disposing a socket whose <see cref="SocketWatch"/> the caller does not have.
+    /// </summary>
     public static void OnDisposed(Socket socket)
     {
         if (Volatile.Read(ref _shared)?._watches is not { } watches) return;
@@ -92,8 +103,8 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
         waiting?.Close();
     }
 
-    /// <summary>Starts threads until there are so many.</summary>
-    /// <returns>Whether there is any.</returns>
+    /// <summary>Starts threads until there are this many.</summary>
+    /// <returns>Whether at least one thread runs.</returns>
     public bool TryStart(int threads)
     {
         while (_threads < threads)
@@ -101,14 +112,14 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
         return _threads > 0;
     }
 
-    /// <summary>Only for a watch, under its lock.</summary>
+    /// <summary>Only a watch may call this, under its own lock.</summary>
     public bool TryAdd(SocketWatch watch, Readiness wanted)
     {
         lock (_watches) _watches[watch.Id] = watch;
         return set.TryArm(watch.Socket.SafeHandle, wanted, watch.Id);
     }
 
-    /// <summary>Only for a watch, under its lock.</summary>
+    /// <summary>Only a watch may call this, under its own lock.</summary>
     public void Remove(SocketWatch watch)
     {
         lock (_watches) _watches.Remove(watch.Id);
@@ -218,7 +229,7 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
             return true;
         }
 
-        // As on the pool, work leaves no async locals and no synchronization context to the next.
+        // As on the pool, no async locals or synchronization context leak from one work item to the next.
         private void Execute(object work) => ExecutionContext.Run(
             _empty,
             static work =>

@@ -12,8 +12,8 @@ internal enum SocketWork
 
     /// <summary>
     /// They may reach an application's code, such as a serializer. They count as work that may block, and go
-    /// to the pool while that has a queue: a busy pool forms larger batches, and a server whose pool is
-    /// starved must fall silent.
+    /// to the pool while it has queued work: a busy pool forms larger batches, and a server whose pool is
+    /// starved must stop responding.
     /// </summary>
     Application,
 
@@ -38,7 +38,9 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
     private Action? _onWritable;
     private volatile bool _isClosed;
 
-    /// <summary>Unlike a descriptor, it is never reused, so a late event finds no other socket.</summary>
+    /// <summary>
+    /// Unlike a file descriptor, the id is never reused, so a late event cannot reach another socket.
+    /// </summary>
     public long Id { get; } = Interlocked.Increment(ref _lastId);
 
     public Socket Socket => socket;
@@ -99,10 +101,13 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
         }
     }
 
-    /// <summary>The same for <c>await</c>. A cancellation closes this watch.</summary>
+    /// <summary>An awaitable form of the callback. A cancellation closes this watch.</summary>
     public Wait Until(Readiness wanted, CancellationToken token) => new(this, wanted, token);
 
-    /// <summary>Ends all waits, also later ones. Call it when the socket closes, which is no event.</summary>
+    /// <summary>
+    /// Ends all current and future waits. Call it when the socket closes, because epoll reports no event for
+    /// that.
+    /// </summary>
     public void Close()
     {
         lock (_gate)
@@ -125,7 +130,7 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
         }
     }
 
-    // Call with the lock. An event disarms both directions, and a request replaces both.
+    // Call it under the lock. An event disarms both directions, and arming replaces both.
     private void Arm()
     {
         var wanted = (_onReadable is null ? 0 : Readiness.Readable)

@@ -13,15 +13,15 @@ internal enum Readiness : uint
 }
 
 /// <summary>
-/// A set of Linux's epoll(7). It reports a socket to one thread, and not again before the next
-/// <see cref="TryArm"/>. Closing a socket removes it. Thread-safe.
+/// A Linux epoll(7) instance in one-shot mode. It reports a socket to one thread, and not again before the
+/// next <see cref="TryArm"/>. Closing a socket removes it. Thread-safe.
 /// </summary>
 internal sealed partial class Epoll(SafeFileHandle set)
 {
     private const int CloseOnExec = 0x80000, Add = 1, Modify = 3, EventBytesMax = 16;
     private const uint OneShot = 1u << 30, ErrorOrHangUp = 0x8 | 0x10;
 
-    // struct epoll_event is packed only on Intel's processors.
+    // struct epoll_event is packed only on x86 and x64.
     private static readonly int IdAt =
         RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.X86 ? 4 : 8;
 
@@ -39,7 +39,8 @@ internal sealed partial class Epoll(SafeFileHandle set)
         MemoryMarshal.Write(request[IdAt..], id);
         try
         {
-            // The handle keeps its descriptor during a call, so no later socket can have that number yet.
+            // The SafeHandle keeps its descriptor open during the call, so no other socket can reuse that
+            // number.
             return Control(set, Modify, socket, request) == 0 || Control(set, Add, socket, request) == 0;
         }
         catch (ObjectDisposedException)
