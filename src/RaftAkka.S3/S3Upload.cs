@@ -24,7 +24,7 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
     private readonly string _mark = RandomNumberGenerator.GetHexString(32);
     private string? _uploadId;
 
-    /// <summary>The size of the object's state on a disk; 0 for another object.</summary>
+    /// <summary>For a full backup, the compressed size of its state on disk; 0 for other objects.</summary>
     public long StoredBytes { get; init; }
 
     private int PartBytes => BytesOfPart(_sent.Count, StoredBytes);
@@ -33,8 +33,9 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
         address.Encryption is { } method ? ServerSideEncryptionMethod.FindValue(method) : null;
 
     /// <summary>
-    /// Cloudflare R2 demands parts of one size, and S3 takes 10,000 parts. So 9,000 equal parts hold at least
-    /// nine times the compressed state. Only if a backup is larger still, the remaining parts grow.
+    /// Cloudflare R2 requires parts of equal size, and S3 allows at most 10,000 parts. So 9,000 equal parts
+    /// hold at least nine times the compressed state. The remaining parts only grow if a backup is larger
+    /// still.
     /// </summary>
     public static int BytesOfPart(int earlierParts, long storedBytes)
     {
