@@ -6,7 +6,7 @@ using RaftAkka.Targets;
 
 namespace RaftAkka.Operations;
 
-/// <summary>The erases that a journal's backups have after a position, in any later history, too.</summary>
+/// <summary>The erases in a journal's backups after a position, including those in later histories.</summary>
 internal sealed class LaterErases
 {
     // Loaded by name, because an application's group of leases must check the journal's backups too, and has
@@ -115,7 +115,8 @@ internal sealed class LaterErases
         return part;
     }
 
-    // Damage is a usual reason to restore an earlier moment, so it must not prevent that.
+    // Damage is a usual reason to restore an earlier moment, so a damaged later piece must not fail the
+    // restore.
     private LogSlice EntriesOf(PieceName name, CancellationToken cancellation)
     {
         try
@@ -135,6 +136,8 @@ internal sealed class LaterErases
         + $"for the same directory. Or add --later-erases {RestoreChoices.Undo}, which brings any such data "
         + "back.");
 
-    /// <summary>The erases in an unbroken part of the log, and the entry with the last one.</summary>
+    /// <summary>
+    /// An unbroken part of the log, its erases, and the index of the entry with the last erase.
+    /// </summary>
     private sealed record Part(LogRun Run, Dictionary<string, RequestedErase> Erases, LogIndex Last);
 }

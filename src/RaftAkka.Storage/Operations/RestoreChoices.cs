@@ -7,7 +7,7 @@ namespace RaftAkka.Operations;
 /// Whether deliveries and projections start paused; null to pause them only under another cluster id.
 /// </param>
 /// <param name="RepeatsErases">
-/// Whether the erases after the restored moment are repeated; null to refuse a restore that has some.
+/// Whether the erases after the restored moment are repeated; null to refuse a restore that has such erases.
 /// </param>
 internal readonly record struct RestoreChoices(bool? Pauses = null, bool? RepeatsErases = null)
 {

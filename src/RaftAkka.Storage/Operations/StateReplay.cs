@@ -13,7 +13,7 @@ namespace RaftAkka.Operations;
 /// <summary>Computes the state of a restore in a temporary folder, without a server.</summary>
 internal static class StateReplay
 {
-    /// <param name="restore">Has the full backup and the log.</param>
+    /// <param name="restore">Provides the full backup and the log.</param>
     /// <param name="machine">A new machine that needs no clock ticks.</param>
     /// <param name="scratch">The folder's parent; null for the system's default.</param>
     /// <param name="read">Gets the state after the last entry.</param>

@@ -113,7 +113,10 @@ internal sealed class TargetRestore
         };
     }
 
-    /// <summary>Passes on the full backup and the entries after it. The disk gets the download.</summary>
+    /// <summary>
+    /// Passes the full backup and the entries after it to a function. The backup is downloaded to the scratch
+    /// disk.
+    /// </summary>
     public T Read<T>(
         IDisk scratch, Func<Backup, IEnumerable<LogEntry>, T> consume, CancellationToken cancellation)
     {
@@ -122,7 +125,10 @@ internal sealed class TargetRestore
         return ReadLog(plan, reader, entries => consume(backup, entries), cancellation);
     }
 
-    /// <summary>Refuses before the download what <see cref="WriteTo"/> would refuse after it.</summary>
+    /// <summary>
+    /// Makes the check for later erases before the download, which <see cref="WriteTo"/> would only make
+    /// after it.
+    /// </summary>
     /// <exception cref="OperationRefusedException">A journal has later erases, and no choice.</exception>
     public void RequireChoice(CancellationToken cancellation)
     {

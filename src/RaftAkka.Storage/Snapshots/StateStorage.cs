@@ -16,7 +16,9 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     private readonly Lazy<IStorageEngine?> _engine = new(create);
     private volatile bool _isStopping;
 
-    /// <summary>Each user of the working copy holds it, so that the copy is not disposed.</summary>
+    /// <summary>
+    /// Every user of the working copy holds this lock, so that the copy is not disposed meanwhile.
+    /// </summary>
     public Lock InUse { get; } = new();
 
     /// <summary>Held while a checkpoint is added, and while those without a snapshot are deleted.</summary>

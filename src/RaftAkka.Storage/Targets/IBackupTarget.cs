@@ -31,7 +31,7 @@ internal interface IBackupTarget : IDisposable
     /// </summary>
     IUpload Begin(string name, CancellationToken cancellation);
 
-    /// <summary>The same for a full backup, whose state takes so many bytes on a disk, compressed.</summary>
+    /// <summary>The same for a full backup. The size is that of its compressed state on disk.</summary>
     IUpload BeginLarge(string name, long storedBytes, CancellationToken cancellation) =>
         Begin(name, cancellation);
 
