@@ -81,9 +81,9 @@ public sealed class JournalTestKit : IExtension
     }
 
     /// <summary>
-    /// Lets time pass as in a running application. It stops at the time of each reminder until that is
-    /// acknowledged. So it follows a chain, in which the handler of one reminder schedules the next. If the
-    /// handler of an aggregate fails, the time moves on to its next attempt, up to ten times.
+    /// Lets time pass as in a running application. It stops at the time of each reminder until that reminder
+    /// is acknowledged. So it follows a chain, in which the handler of one reminder schedules the next. If
+    /// the handler of an aggregate fails, the time moves on to its next attempt, up to ten times.
     /// </summary>
     /// <param name="time">How far the time moves. Default: zero, which runs those that are due.</param>
     /// <param name="timeout">The real time that it waits for each acknowledgement. Default 30 s.</param>
