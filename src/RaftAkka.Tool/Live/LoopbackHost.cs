@@ -3,8 +3,8 @@ using System.Net;
 namespace RaftAkka.Tool.Live;
 
 /// <summary>
-/// Any web site can point its own name at loopback, and then read a local page in a visitor's browser. Such a
-/// request has the site's name as its <c>Host</c>.
+/// Guards against DNS rebinding. Any web site can point its own name at loopback, and then read a local page
+/// in a visitor's browser. Such a request has the site's name as its <c>Host</c>.
 /// </summary>
 internal static class LoopbackHost
 {

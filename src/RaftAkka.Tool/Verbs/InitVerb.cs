@@ -7,7 +7,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary><c>raftakka init</c>: founds the cluster of empty servers.</summary>
+/// <summary><c>raftakka init</c>: bootstraps a cluster from empty servers.</summary>
 internal static class InitVerb
 {
     public static Verb Make(ToolConsole console)
