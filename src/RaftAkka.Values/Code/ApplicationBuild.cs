@@ -8,27 +8,29 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Whose code an assembly has, which decides how it counts for a <see cref="CodeHash"/>.</summary>
+/// <summary>Who owns an assembly's code, which decides how it enters a <see cref="CodeHash"/>.</summary>
 internal enum Origin
 {
-    /// <summary>.NET, Akka.NET or RaftAkka. It does not count, so a host can patch it.</summary>
+    /// <summary>
+    /// .NET, Akka.NET or RaftAkka. It is not hashed, so a host can patch it without causing a replay.
+    /// </summary>
     Platform,
 
-    /// <summary>It is signed with a key that the application does not use. It counts as a whole.</summary>
+    /// <summary>It is signed with a key that the application does not use. It is hashed as a whole.</summary>
     Library,
 
-    /// <summary>Each method counts by itself. That is also right for a library without a signature.</summary>
+    /// <summary>Each method is hashed separately. That is also correct for an unsigned library.</summary>
     Application,
 }
 
 /// <summary>An application's assemblies, with all that they refer to, even if that has not run yet.</summary>
 /// <remarks>
-/// A hash must miss nothing, so it takes each assembly that may be the application's. A refusal must not
-/// guess, so it asks <see cref="IsProject"/>.
+/// A hash must miss nothing, so it covers every assembly that may be the application's. A refusal must not
+/// guess, so it uses <see cref="IsProject"/>.
 /// </remarks>
 internal sealed class ApplicationBuild
 {
-    // The build puts it into the metadata of each of our own assemblies.
+    // The build puts this key into the metadata of each RaftAkka assembly.
     private const string OwnMark = "IsPartOfRaftAkka";
 
     // The keys that sign .NET, ASP.NET Core, EF Core and Microsoft.Extensions.
@@ -41,7 +43,8 @@ internal sealed class ApplicationBuild
     private static readonly ConditionalWeakTable<Assembly, Facts> Known = [];
     private static readonly FrozenSet<string> ProjectNames = [.. ReadProjectNames()];
 
-    // The compiler drops the reference to a project whose classes only a scan or a setting names.
+    // Loads all projects, because the compiler drops the reference to one whose classes are only found by a
+    // scan or a setting.
     private static readonly Lazy<Assembly[]> Projects = new(() =>
         [.. ProjectNames.Select(name => TryLoad(AssemblyLoadContext.Default, new(name))).OfType<Assembly>()]);
 
@@ -52,7 +55,7 @@ internal sealed class ApplicationBuild
     /// <param name="others">Further ones that it uses.</param>
     public ApplicationBuild(IReadOnlyList<Assembly> own, IEnumerable<Assembly> others)
     {
-        // The projects are those of the process, so they say nothing about a program in another context.
+        // The projects belong to the process, so they do not apply to a program in another load context.
         if (own.Any(one => AssemblyLoadContext.GetLoadContext(one) == AssemblyLoadContext.Default))
             own = [.. own, .. Projects.Value];
         _ownKeys = ["", .. own.Select(one => FactsOf(one).Key)];
@@ -106,7 +109,7 @@ internal sealed class ApplicationBuild
 
     private static bool IsOfDotNet(AssemblyName name) => KeysOfDotNet.Contains(KeyOf(name));
 
-    // An assembly that a process emits has another id each time.
+    // Dynamic assemblies are left out, because they get a new id in each process.
     private static IEnumerable<Assembly> WithReferences(IEnumerable<Assembly> roots) => Types.Walk(
         roots.Where(root => !root.IsDynamic && !FactsOf(root).IsPlatform), one => FactsOf(one).References);
 

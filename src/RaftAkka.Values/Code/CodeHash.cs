@@ -5,13 +5,15 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Identifies the code behind a state or a row.</summary>
+/// <summary>A hash of the code that computes a state or a row.</summary>
 /// <remarks>
-/// A needless difference costs a replay, and a missed one gives a wrong result. So the whole build counts
-/// wherever the code does not show what it runs or reads.
+/// A needless difference costs a replay, and a missed one gives a wrong result. So the whole build is hashed
+/// whenever static analysis cannot tell what the code runs or reads.
 /// </remarks>
 /// <param name="Text">A SHA-256, in hexadecimal digits.</param>
-/// <param name="WholeBuildReason">Says where the code makes the whole build count; null if nowhere.</param>
+/// <param name="WholeBuildReason">
+/// Why the whole build had to be hashed; null if that was not necessary.
+/// </param>
 internal sealed record CodeHash(string Text, string? WholeBuildReason)
 {
     public static CodeHash Of(CodeRoots roots)
@@ -33,7 +35,8 @@ internal sealed record CodeHash(string Text, string? WholeBuildReason)
                 e is UntraceableException ? e.Message : $"its code cannot be read: {e.Message.TrimEnd('.')}");
         }
 
-        // One build may have several classes or upcasters, of which a setting chooses.
+        // Also hashes the roots, because one build may have several classes or upcasters, of which a setting
+        // chooses one.
         CodeHash OfWholeBuild(string reason)
         {
             var chosen = members.Select(one => $"{CodeText.NameOf(one)} {one.MetadataToken}");
@@ -47,7 +50,7 @@ internal sealed record CodeHash(string Text, string? WholeBuildReason)
         ? Types.Walk([type], one => one.GenericTypeArguments).Select(one => one.Assembly)
         : [member.Module.Assembly];
 
-    // The lengths keep the lines apart, and UTF-16 keeps lone surrogates apart.
+    // The length prefixes separate the lines, and UTF-16 keeps lone surrogates distinct.
     private static string HashOf(List<string> lines)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -16,39 +16,41 @@ internal enum Creator
 }
 
 /// <summary>
-/// A class whose object RaftAkka calls, such as an aggregate or a converter. Only its virtual methods and its
-/// constructors count without a call, and no subclass does.
+/// A class whose object RaftAkka calls, such as an aggregate or a converter. Its constructors and virtual
+/// methods are always hashed, its other methods only if the code calls them, and its subclasses never.
 /// </summary>
 internal sealed record Service(Type Class, Creator Creator)
 {
-    /// <summary>The names of the virtual methods that decide no state or row.</summary>
+    /// <summary>The names of the virtual methods that affect no state or row.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
     /// <summary>
-    /// Whether it is an aggregate. Its constructors then count up to the initial state, unless the code reads
-    /// one of its fields. The handlers that they add never count.
+    /// Whether it is an aggregate. Its constructors are then only hashed up to the initial state, unless the
+    /// code reads one of its fields. The handlers that they add are never hashed.
     /// </summary>
     public bool AddsHandlers { get; init; }
 }
 
-/// <summary>Where the code begins that computes a state or a row.</summary>
+/// <summary>The entry points of the code that computes a state or a row.</summary>
 internal sealed class CodeRoots
 {
     /// <summary>The program, and other assemblies that are surely the application's.</summary>
     public List<Assembly> Assemblies { get; } = [];
 
-    /// <summary>Types count with their subtypes, and methods with all that they reach.</summary>
+    /// <summary>Types are hashed with their subtypes, and methods with everything that they reach.</summary>
     public List<MemberInfo> Members { get; } = [];
 
-    /// <summary>They only count if they are among the members, or if the code reaches them.</summary>
+    /// <summary>
+    /// Services are only hashed if they are among the members, or if the code reaches them.
+    /// </summary>
     public List<Service> Services { get; } = [];
 
-    /// <summary>The settings that choose among the code.</summary>
+    /// <summary>The settings that select which code runs.</summary>
     public List<string> Settings { get; } = [];
 
     public Delegate? Upcaster { get; set; }
 
-    /// <summary>Says why the members do not show all code that runs; null if they do.</summary>
+    /// <summary>Why the members do not cover all code that runs; null if they do.</summary>
     public string? WholeBuildReason { get; set; }
 
     public Func<Type, bool> IsTypedValue { get; set; } = _ => false;
@@ -56,10 +58,10 @@ internal sealed class CodeRoots
     /// <summary>Whether the members have all classes of the events that the code can get.</summary>
     public bool HasAllEvents { get; set; }
 
-    /// <summary>The attributes that decide no state or row.</summary>
+    /// <summary>The attributes that affect no state or row.</summary>
     public List<Type> IgnoredAttributes { get; } = [];
 
-    /// <summary>Adds a service that counts in any case.</summary>
+    /// <summary>Adds a service that is always hashed.</summary>
     public void Add(Service service)
     {
         Services.Add(service);

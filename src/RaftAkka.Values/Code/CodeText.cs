@@ -5,7 +5,7 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Names types, members and constants in words that no unrelated edit changes.</summary>
+/// <summary>Gives types, members and constants stable names, which no unrelated edit changes.</summary>
 /// <remarks>
 /// The compiler numbers lambdas, closures and their fields by their place in the source. These names lack
 /// those numbers, so the <see cref="CodeWalk"/> adds its own.
@@ -57,7 +57,9 @@ internal static class CodeText
             + $"{ListOf((member as MethodInfo)?.GetGenericArguments() ?? [])} {signature}";
     }
 
-    /// <summary>Names a member for the log. A lambda or a state machine has the name of its method.</summary>
+    /// <summary>
+    /// Returns a member's name for the log. A lambda or a state machine gets the name of its method.
+    /// </summary>
     public static string Display(MemberInfo member)
     {
         if (member is Type type) return type.Display();
@@ -75,7 +77,7 @@ internal static class CodeText
         _ => $"{value.GetType().Name} {Convert.ToString(value, CultureInfo.InvariantCulture)}",
     };
 
-    /// <summary>The constants of an array's initializer, which the assembly has beside the code.</summary>
+    /// <summary>The constants of an array's initializer, which the assembly stores outside the IL.</summary>
     public static string DataOf(FieldInfo field)
     {
         var bytes = new byte[RuntimeHelpers.SizeOf(field.FieldType.TypeHandle)];

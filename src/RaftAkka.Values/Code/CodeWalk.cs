@@ -7,9 +7,9 @@ namespace RaftAkka.Typed.Code;
 
 /// <summary>Describes all code that some members reach, as lines with names in place of tokens.</summary>
 /// <remarks>
-/// The order of the lines depends only on what is reached. A method counts once an instruction names it. A
-/// type counts once the code creates, tests or uses it, and brings the members that .NET or a serializer may
-/// call on its own. A type that is only in a signature counts with its name.
+/// The order of the lines depends only on what is reached. A method is included once an instruction refers to
+/// it. A type is included once the code creates, tests or uses it, together with the members that .NET or a
+/// serializer may call implicitly. A type that only occurs in a signature contributes just its name.
 /// </remarks>
 internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
 {
@@ -24,10 +24,10 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
     private readonly List<MethodBase> _uncalled = [];
     private readonly List<string> _lines = [];
 
-    /// <summary>Those of all methods that the walk has reached.</summary>
+    /// <summary>The instructions of all methods that the walk has reached.</summary>
     public List<Instruction> Instructions { get; } = [];
 
-    /// <exception cref="UntraceableException">The whole build must count.</exception>
+    /// <exception cref="UntraceableException">The whole build must be hashed.</exception>
     /// <exception cref="SystemException">The code needs a missing assembly or type.</exception>
     public List<string> Describe(IEnumerable<MemberInfo> members)
     {
@@ -41,7 +41,8 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
         {
             describe();
 
-            // A library may find any method by its own convention.
+            // A library may call any method by convention, so once one is reached, include the uncalled
+            // methods too.
             if (_libraries.Count == 0) continue;
 
             _lines.AddRange(_uncalled.Select(Reach));
@@ -57,7 +58,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
             || method.DeclaringType!.GetInterfaces()
                 .Any(contract => contract.GetMember(method.Name, Types.Statics) is not [])));
 
-    // Serializers find the others by their names or attributes.
+    // Besides overrides, these are the methods that serializers find by their names or attributes.
     private static bool MayRunWithoutCall(MethodBase method) => MayOverride(method) || method.IsSpecialName
         || method.CustomAttributes.Any(one => !IsForTools(one.AttributeType)
             && one.AttributeType.Namespace != "System.Runtime.CompilerServices")
@@ -68,7 +69,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
     private static bool IsLogger(Type type) =>
         type.Namespace is "Microsoft.Extensions.Logging" or "Akka.Event";
 
-    // What the constructor of an aggregate gives to a method such as HandleAsync.
+    // Whether an aggregate's constructor passes this method pointer to a method such as HandleAsync.
     private static bool IsHandler(Instruction pointer, ValueFlow flow) =>
         flow.UsesOf(pointer).SelectMany(made => flow.UsesOf(made.Instruction)).ToList() is [_, ..] uses
         && uses.TrueForAll(use => use.Instruction.Called is { } called
@@ -137,7 +138,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
     {
         foreach (var subtype in build.SubtypesOf(type).OrderBy(NameOf, StringComparer.Ordinal))
         {
-            // A stored value names its own type arguments, and only those of the parent are in the code.
+            // A stored value names its own type arguments, and the code only shows those of the base type.
             if (subtype.GetGenericArguments().Length > type.GetGenericArguments().Length
                 && !subtype.IsAbstract && subtype.WithBases().SelectMany(one => one.GetFields(Types.Own))
                     .Any(field => field.FieldType.ContainsGenericParameters))
@@ -154,7 +155,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
         _lines.AddRange(parents.OfType<Type>().Select(parent => Reach(parent, withSubtypes: false)));
         DescribeAttributes(type.CustomAttributes);
 
-        // A lambda or a local function only counts where an instruction names it.
+        // A lambda or a local function is only included where an instruction refers to it.
         var service = _services.GetValueOrDefault(type);
         var methods = type.GetMethods(Types.Own | Types.Statics)
             .Concat<MethodBase>(type.GetConstructors(Types.Own | Types.Statics))
@@ -301,7 +302,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
             .OrderBy(NameOf, StringComparer.Ordinal).Select(Reach));
     }
 
-    // Code that no root reaches chooses the arguments, sets the properties, or fills the closure.
+    // Whether code that no root reaches may set the field, through arguments, properties or a closure.
     private bool MayBeInjected(FieldInfo field, Service service)
     {
         var takesArguments = service.Class.GetConstructors(Types.Own).SelectMany(one => one.GetParameters())

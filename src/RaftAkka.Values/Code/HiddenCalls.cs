@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Knows the methods of .NET that run code or read data which no instruction names.</summary>
+/// <summary>Lists the .NET methods that run code or read data that the IL does not refer to.</summary>
 internal static class HiddenCalls
 {
     private const string Reflection = "uses reflection";
@@ -16,7 +16,7 @@ internal static class HiddenCalls
         _ when called.DeclaringType?.Namespace == "Microsoft.Extensions.DependencyInjection" =>
             "asks for a service",
 
-        // The compiler writes "new T()" so, and the caller names T.
+        // The compiler turns "new T()" into the generic overload, and the caller's IL refers to T.
         ("System.Activator", _) => called.IsGenericMethod ? null : Reflection,
         ("System.Type", "GetType") => called.IsStatic ? Reflection : null,
         ("System.Type", "get_Assembly" or "InvokeMember" or "GetNestedType" or "GetNestedTypes") =>

@@ -5,7 +5,7 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Decides whether a static field only has what the initializer of its type has given it.</summary>
+/// <summary>Decides whether a static field keeps the value that its type initializer has assigned.</summary>
 /// <remarks>
 /// A readonly array or dictionary is the usual table of constants, but the program could also fill it at its
 /// start. So such a table is constant if all code that can see it only reads it. The same goes for a
@@ -61,7 +61,8 @@ internal sealed class StaticFields(ApplicationBuild build)
         if (type.IsGenericParameter || type.IsAssignableTo(typeof(Delegate))) return [];
         if (!build.IsOwn(type)) return type.IsGenericType && !IsLogger(type) ? ItemsOf(type) : [];
 
-        // The fields of a generic type can name ever larger types, so its arguments count apart.
+        // The fields of a generic type can name ever larger types, so its definition and its arguments are
+        // checked separately.
         return type.IsConstructedGenericType
             ? [type.Definition(), .. type.GenericTypeArguments]
             : type.GetFields(Types.Own).Select(field => field.FieldType).Concat(build.SubtypesOf(type))
@@ -109,7 +110,7 @@ internal sealed class StaticFields(ApplicationBuild build)
                 || (method is { IsStatic: true, IsVirtual: false } && IsOnlyRead(method));
         if (use.Instruction.Member is FieldInfo target) return IsReadOnly(target.FieldType);
 
-        // The initializer counts as code, so it may fill the table.
+        // The type initializer is hashed as code, so it may fill the table.
         var isInitializer = method == source.DeclaringType!.TypeInitializer;
         if (use.Instruction.Called is not { } called)
             return isInitializer || use.IsTest || code == OpCodes.Ldlen

@@ -26,7 +26,7 @@ internal static class UnknownEvents
             _ => false,
         });
 
-        // The message of an exception becomes no state or row.
+        // The message of an exception never ends up in a state or a row.
         bool IsKept(ValueUse use) => !flow.LeadsToThrow(use.Instruction);
     }
 

@@ -3,15 +3,15 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed.Code;
 
 /// <summary>
-/// An upcaster gets the events that no class reads. So a release that only removes or changes a class can
-/// change the result, even if no other code mentions that class.
+/// An upcaster gets the events that no class can deserialize. So a release that only removes or changes a
+/// class can change the result, even if no other code mentions that class.
 /// </summary>
 internal static class Upcasters
 {
     private const int FragmentLengthMin = 2;
 
-    /// <summary>Adds the classes that the upcaster's texts may name.</summary>
-    /// <exception cref="UntraceableException">Any class may concern it.</exception>
+    /// <summary>Adds the classes that the upcaster's string literals may name.</summary>
+    /// <exception cref="UntraceableException">The upcaster may apply to any class.</exception>
     public static void AddTo(CodeRoots roots, ApplicationBuild build)
     {
         if (roots.Upcaster is not { Method: var last } upcaster) return;
@@ -33,7 +33,7 @@ internal static class Upcasters
 
     private static string[] NamesOf(Type type) => [type.PlainName(), DerivedTypes.NameOf(type)];
 
-    // Such as those of "Shop.Viewed, Shop".
+    // Splits a literal such as "Shop.Viewed, Shop" into its identifiers.
     private static string[] WordsOf(string text) =>
         string.Concat(text.Select(one => char.IsLetterOrDigit(one) || one == '_' ? one : ' ')).Split(' ');
 }

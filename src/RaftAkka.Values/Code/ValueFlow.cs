@@ -26,7 +26,9 @@ internal sealed class ValueFlow(MethodBase method)
 
     private Dictionary<int, Instruction> ByOffset => field ??= Body.ToDictionary(one => one.Offset);
 
-    /// <summary>Where the value that an instruction pushes may end, on any path.</summary>
+    /// <summary>
+    /// The instructions that may consume the value that an instruction pushes, on any path.
+    /// </summary>
     public IEnumerable<ValueUse> UsesOf(Instruction source) =>
         from place in Types.Walk(After(source, above: 0), Continue)
         where Takes(place) && !IsCopy(place.Instruction)

@@ -6,7 +6,7 @@ using System.Reflection.Emit;
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>One instruction of a method's IL.</summary>
-/// <param name="Method">Has it in its body.</param>
+/// <param name="Method">The method whose body contains it.</param>
 /// <param name="Offset">Where it begins in that body.</param>
 /// <param name="Code">Its operation.</param>
 /// <param name="Operand">The bytes after the operation.</param>

@@ -11,12 +11,14 @@ namespace RaftAkka.Typed.Shapes;
 /// <param name="IsInvented">Whether the member gets null or zero although its class does not say so.</param>
 internal readonly record struct MissingValue(JsonElement Outline, bool IsInvented)
 {
-    /// <summary>The value with typed values. It runs a constructor of the owner.</summary>
+    /// <summary>
+    /// The value that the typed-value serializer assigns. This runs a constructor of the owner.
+    /// </summary>
     public static MissingValue Of(Shape owner, Slot member)
     {
         if (member.Json is { IsRequired: true }) return new(default, IsInvented: true);
 
-        // A callback may set any member, from anything.
+        // A deserialization callback may set any member to any value.
         if (owner.Type.IsAssignableTo(typeof(IJsonOnDeserialized))) return default;
 
         var construction = owner.Construction;
@@ -36,7 +38,7 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
         });
     }
 
-    /// <summary>The value with any serializer.</summary>
+    /// <summary>The value that any given serializer assigns.</summary>
     /// <param name="owner">The class that is read.</param>
     /// <param name="member">Its field or property.</param>
     /// <param name="parameter">The constructor's parameter for the member; null if there is none.</param>
@@ -59,7 +61,8 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
                 && (lacksDefault || (value is null && parameter is null && ForbidsNull(member)));
             if (MayVary(owner, member)) return new(default, isInvented);
 
-            // The code may hide its source of random numbers behind an interface, or many calls.
+            // Read the value twice, because the code may hide a random source behind an interface, or behind
+            // many calls.
             var outline = ValueOutline.Of(value, shape);
             var again = read().Value;
             var repeats = Equals(value, again) || ValueOutline.Agree(outline, ValueOutline.Of(again, shape));
@@ -72,8 +75,9 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
     }
 
     /// <summary>
-    /// The argument for another parameter; null if the type has none. Many constructors reject null and zero,
-    /// and a percentage of 100 shows in a member that is computed from it. Stored outlines depend on these.
+    /// A sample argument for one of the other parameters; null if the type has no sample. Many constructors
+    /// reject null and zero, and a percentage of 100 shows in a member that is computed from it. Stored
+    /// outlines depend on these samples.
     /// </summary>
     public static object? SampleOf(Type type) =>
         type == typeof(string) ? "text"

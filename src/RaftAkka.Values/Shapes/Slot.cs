@@ -78,7 +78,9 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
             || options.DefaultIgnoreCondition != JsonIgnoreCondition.Never
             || (!IsSetByJson && (options.IgnoreReadOnlyProperties || options.IgnoreReadOnlyFields));
 
-    /// <summary>Whether a reader without the member may skip it, even if it has not its default.</summary>
+    /// <summary>
+    /// Whether a reader without the member may skip it, even if its value is not the default.
+    /// </summary>
     public bool IsIgnorable(ValueRole role) =>
         role == ValueRole.Message && (_isIgnorable ??= HasAttribute(typeof(IMarksIgnorable)));
 

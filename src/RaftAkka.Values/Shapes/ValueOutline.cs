@@ -23,7 +23,7 @@ internal sealed class ValueOutline
         return outline._parts > PartsMax ? default : JsonElement.Parse(json?.ToJsonString() ?? "null");
     }
 
-    /// <summary>Whether two outlines mean the same. A member that only one has is no difference.</summary>
+    /// <summary>Whether two outlines mean the same. A member that only one of them has is ignored.</summary>
     public static bool Agree(JsonElement a, JsonElement b) => (a.ValueKind, b.ValueKind) switch
     {
         (JsonValueKind.Undefined, _) or (_, JsonValueKind.Undefined) => true,
@@ -95,6 +95,6 @@ internal sealed class ValueOutline
         return isNumber || value is bool ? JsonNode.Parse(text) : text;
     }
 
-    // A field may become a property.
+    // Normalizes the name, so that turning a field into a property is no change.
     private static string KeyOf(Slot member) => member.StoredName.TrimStart('_').ToLowerInvariant();
 }

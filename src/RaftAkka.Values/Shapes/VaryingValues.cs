@@ -26,8 +26,8 @@ internal static class VaryingValues
     };
 
     /// <summary>
-    /// Whether a member reads a fraction or a date without a culture, and the invariant culture would misread
-    /// what the current one writes.
+    /// Whether a member parses a decimal number or a date without a culture, and the invariant culture would
+    /// misread what the current one writes.
     /// </summary>
     public static bool MisreadsCurrentCulture(MemberInfo used) => ParsedBy(used) switch
     {
