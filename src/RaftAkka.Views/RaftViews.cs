@@ -148,12 +148,14 @@ public sealed class RaftViews : IExtension
     /// skips it if it still fails. Safe to repeat. <see cref="WaitForEndAsync"/> waits for the effect.
     /// </summary>
     /// <param name="name">A view that this system has started, or one of the default journal.</param>
-    /// <param name="offset">The event's offset, as the status, the log and the health check name it.</param>
+    /// <param name="offset">
+    /// The event's offset, as the status, the log and the health check report it.
+    /// </param>
     /// <param name="laterEvents">Whether to skip all later events of that event's id, too.</param>
     /// <param name="cancellationToken">Ends the call unless it was sent.</param>
     /// <exception cref="KeyNotFoundException">The journal has no such view.</exception>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The offset is that of no event or of an erase, or every instance has passed it.
+    /// The offset does not belong to an event, belongs to an erase, or every instance has passed it.
     /// </exception>
     /// <exception cref="InvalidOperationException">An import runs, or the views have 1,000 skips.</exception>
     public Task SkipAsync(

@@ -107,7 +107,7 @@ internal sealed class RunningView(ViewPlan plan)
         return new HealthCheckResult(health, _progress.Describe());
     }
 
-    // Without a verdict, as without a majority, stale reads still get the file.
+    // While the release has no verdict, such as without a majority, stale reads still get the file.
     private Task<SharedFile?> UnlessRefused(Task<SharedFile?> round)
     {
         return plan.Release is { Admitted.IsCompleted: false } release ? AwaitAsync(release) : round;

@@ -5,7 +5,9 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Views;
 
-/// <summary>Finds what makes a view's handler write other rows on each instance, or in each build.</summary>
+/// <summary>
+/// Finds code that makes a view's handler write different rows on each instance, or in each build.
+/// </summary>
 internal static class VaryingHandler
 {
     public static IEnumerable<string> MistakesOf(Type handler, Type context, ExtendedActorSystem system)

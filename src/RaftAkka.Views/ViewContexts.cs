@@ -17,7 +17,7 @@ namespace RaftAkka.Views;
 internal sealed class ViewContexts<TContext>(IServiceProvider services)
     where TContext : DbContext
 {
-    // A new layout of our own tables needs a new number. So does a new meaning of a handler's queries.
+    // Increment it when the layout of our own tables changes, or the meaning of a handler's queries.
     private const int FileFormat = 2;
 
     private static readonly Lazy<ObjectFactory<TContext>> Factory =
@@ -26,7 +26,9 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     private ViewModel? _model;
     private bool _hasFilters;
 
-    /// <summary>That of the model, once <see cref="Mistakes"/> has found none.</summary>
+    /// <summary>
+    /// The model's obstacle to batching. It is valid once <see cref="Mistakes"/> has found no mistakes.
+    /// </summary>
     public string? BatchObstacle => _model!.BatchObstacle;
 
     /// <summary>The classes of the application's interceptors, from then on too.</summary>
@@ -80,7 +82,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         new(nameof(options.EventManifests), AsSet(options.EventManifests)),
         .. options.ForeignPrefixes.Select(prefix => new LayoutPart($"the ids under '{prefix}'", ["unread"])),
 
-        // Before 0.9.0, the filters have hidden rows from the handler.
+        // Before 0.9.0, query filters hid rows from the handler, so such files must be rebuilt.
         .. _hasFilters ? [new("the rows that its handler sees", ["all"])] : (LayoutPart[])[],
     ]);
 

@@ -16,15 +16,15 @@ public sealed record ViewOptions
     private IReadOnlyList<Type> _aggregates = [];
 
     /// <summary>
-    /// Raise it if a setting changes the rows of old events. A change of the code builds a new file by
-    /// itself. Default 1.
+    /// Increment it if a setting changes the rows that old events produce. A change of the code rebuilds the
+    /// file automatically. Default 1.
     /// </summary>
     public int Version { get; set; } = 1;
 
     /// <summary>
-    /// The beginnings of the persistence ids that the view reads; by default none, for all ids. The journal
-    /// keeps their events when an actor deletes them. No view reads the events of Akka.Cluster.Sharding.
-    /// For the ids of an aggregate, call <see cref="From"/> instead.
+    /// The prefixes of the persistence ids that the view reads; by default none, for all ids. The journal
+    /// keeps their events when an actor deletes them. No view reads the events of Akka.Cluster.Sharding. For
+    /// the ids of an aggregate, call <see cref="From"/> instead.
     /// </summary>
     public IReadOnlyList<string> IdPrefixes { get; set; } = [];
 
@@ -32,22 +32,22 @@ public sealed record ViewOptions
     public string? Tag { get; set; }
 
     /// <summary>
-    /// Whether it may start with a <see cref="Tag"/> that no event has yet, although the journal has no event
-    /// adapter. Set it if your code stores <c>Tagged</c> events itself. Default false.
+    /// Whether the view may start with a <see cref="Tag"/> that no event has yet, although the journal has no
+    /// event adapter. Set it if your code stores <c>Tagged</c> events itself. Default false.
     /// </summary>
     public bool AllowsUnusedTag { get; set; }
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
-    /// Other events are passed over. Unless there is an event mender, they are not deserialized if their
+    /// Other events are filtered out. Unless there is an event mender, they are not deserialized if their
     /// bytes name their type.
     /// </summary>
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
 
     /// <summary>
     /// With a <c>SerializerWithStringManifest</c>, the manifests of the <see cref="EventTypes"/> and of the
-    /// events that adapters turn into them; by default none, for all. Events with other manifests are passed
-    /// over, so those of a newer release do not stop the view.
+    /// events that adapters turn into them; by default none, for all. Events with other manifests are
+    /// filtered out, so those of a newer release do not stop the view.
     /// </summary>
     public IReadOnlyList<string> EventManifests { get; set; } = [];
 
@@ -104,7 +104,9 @@ public sealed record ViewOptions
         return this;
     }
 
-    /// <summary>A copy that has the prefixes of its aggregates. An empty one stands for all ids.</summary>
+    /// <summary>
+    /// A copy with the resolved prefixes of its aggregates. An empty prefix stands for all ids.
+    /// </summary>
     internal ViewOptions With(IdFilter ids) => this with
     {
         IdPrefixes = ids.Prefixes.Contains("") ? [] : ids.Prefixes,

@@ -11,8 +11,8 @@ internal enum SkipExtent
 }
 
 /// <summary>
-/// The skips that a file's rows obey. The file notes each one before it gets to the event, so a skip that it
-/// has passed without a note is one whose event it has handled.
+/// The skips that apply to a file's rows. The file records each skip before it reaches the event. So if it
+/// has passed a skip without a record, it has handled that event.
 /// </summary>
 internal sealed class AppliedSkips(SqliteConnection connection)
 {

@@ -17,7 +17,7 @@ namespace RaftAkka.Views.Files;
 internal sealed class ConnectionSetup(Func<DbContext, string?, SqliteConnection> create)
     : DbConnectionInterceptor
 {
-    // No cancellation reaches a match that backtracks without end.
+    // A regular expression that backtracks endlessly cannot be canceled, so it needs a timeout.
     private static readonly TimeSpan MatchTimeMax = TimeSpan.FromSeconds(1);
 
     public override InterceptionResult<DbConnection> ConnectionCreating(
@@ -28,7 +28,7 @@ internal sealed class ConnectionSetup(Func<DbContext, string?, SqliteConnection>
         Collations.AddTo(connection);
         DotNetFunction.AddTo(connection);
 
-        // EF Core's own follows the thread's culture, and knows no backreferences.
+        // EF Core's own regexp function uses the thread's culture, and does not support backreferences.
         connection.CreateFunction<string?, string?, bool?>("regexp", IsMatch, isDeterministic: true);
         return InterceptionResult<DbConnection>.SuppressWithResult(connection);
     }

@@ -12,16 +12,17 @@ internal sealed class PurgedCopy(ContextSource contexts, ViewDisk disk, Cancella
     private const int StepsPerCheck = 10_000;
     private const long MiB = 1024 * 1024;
 
-    // A purge reaches all views at once. One copies at a time, or several would plan with the same space.
+    // A purge reaches all views at once. Only one view copies at a time, or several would count on the same
+    // free space.
     private static readonly SemaphoreSlim Rewriting = new(1);
 
-    /// <param name="source">A file that has taken all erases up to <paramref name="through"/>.</param>
-    /// <param name="path">A new name.</param>
+    /// <param name="source">A file that has applied all erases up to <paramref name="through"/>.</param>
+    /// <param name="path">The path of the copy, which must not exist yet.</param>
     /// <param name="through">The copy has no bytes of what was erased up to this offset.</param>
     /// <exception cref="IOException">The disk lacks space.</exception>
     public ViewFile Create(string source, string path, long through)
     {
-        // A start must not find an unfinished copy.
+        // Write to a temporary name, so that a restart never finds an unfinished copy.
         var draft = $"{path}.new";
         Rewriting.Wait(stop);
         try

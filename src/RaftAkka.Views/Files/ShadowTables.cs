@@ -8,7 +8,7 @@ namespace RaftAkka.Views.Files;
 /// </summary>
 internal static class ShadowTables
 {
-    /// <returns>Whether the file has any, so that it has deleted rows now.</returns>
+    /// <returns>Whether the file has such tables, in which case clearing them has deleted rows.</returns>
     public static bool Clear(SqliteConnection connection)
     {
         var tables = TablesOf(connection);

@@ -8,20 +8,22 @@ using SQLitePCL;
 
 namespace RaftAkka.Views.Following;
 
-/// <summary>Why an attempt has not got past an event, as far as a skip is concerned.</summary>
+/// <summary>
+/// The cause of a failed attempt at an event, which decides whether the event may be skipped.
+/// </summary>
 internal enum FailureCause
 {
     /// <summary>The view's disk has failed, or its handler could not be created. No skip helps.</summary>
     Instance,
 
-    /// <summary>The failure may pass, so only an operator may skip the event.</summary>
+    /// <summary>The failure may be transient, so only an operator may skip the event.</summary>
     Unknown,
 
     /// <summary>The code cannot handle the event.</summary>
     Event,
 }
 
-/// <summary>Tells the failures that an event causes from those that pass.</summary>
+/// <summary>Distinguishes failures caused by an event from transient ones.</summary>
 internal static class FailureCauses
 {
     /// <param name="failure">The attempt's failure.</param>

@@ -21,7 +21,9 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
     public bool NeedsCopy { get; set; }
 
     /// <summary>Call it before each batch.</summary>
-    /// <param name="isCopied">Whether a rewrite reads the file, so that its log cannot start over.</param>
+    /// <param name="isCopied">
+    /// Whether a rewrite reads the file, so that its write-ahead log cannot be reset.
+    /// </param>
     /// <exception cref="IOException">The write-ahead log would grow into the reserve.</exception>
     public async Task ApplyAsync(bool isCopied)
     {

@@ -27,7 +27,7 @@ internal sealed class FileRewrite
     /// <param name="plan">The view.</param>
     /// <param name="source">The view's file.</param>
     /// <param name="path">A new name for its copy.</param>
-    /// <param name="skips">Those of the view's file.</param>
+    /// <param name="skips">The skips of the view's file.</param>
     /// <param name="reached">The view's file has all events and erases up to this offset.</param>
     public FileRewrite(ViewPlan plan, string source, string path, ViewSkips skips, long reached)
     {
@@ -41,13 +41,13 @@ internal sealed class FileRewrite
         });
     }
 
-    /// <summary>Ends when the copy exists, or has failed.</summary>
+    /// <summary>Completes when the copy exists, or has failed.</summary>
     public Task Copied { get; }
 
-    /// <summary>Gives the copy a page of events, once it exists.</summary>
+    /// <summary>Applies one page of events to the copy, once the copy exists.</summary>
     /// <param name="reached">The view's file has all events up to this offset.</param>
     /// <param name="stop">Ends the wait.</param>
-    /// <returns>Whether the copy has them too.</returns>
+    /// <returns>Whether the copy has caught up to that offset.</returns>
     /// <exception cref="IOException">The rewrite has to begin again.</exception>
     public async Task<bool> TryCatchUpAsync(long reached, CancellationToken stop)
     {

@@ -13,7 +13,7 @@ namespace RaftAkka.Views.Following;
 internal sealed class FolderCleaner(
     ViewPlan plan, ViewFolder folder, ViewFile file, ViewProgress progress, ViewSkips skips)
 {
-    // The queries that have begun on the former file usually end within this time.
+    // Queries that started on the old file usually finish within this time.
     private static readonly TimeSpan LastQueriesTime = TimeSpan.FromSeconds(3);
 
     private readonly long _created = plan.Clock.GetTimestamp();
@@ -27,10 +27,12 @@ internal sealed class FolderCleaner(
     /// <summary>The files that this process has dropped. A connection may still have one open.</summary>
     public required IReadOnlyCollection<SharedFile> Dropped { get; init; }
 
-    /// <summary>Ends when the running rewrite has its copy of the file; null without a rewrite.</summary>
+    /// <summary>Completes when the running rewrite has copied the file; null without a rewrite.</summary>
     public Task? Copying => _rewrite?.Copied;
 
-    /// <summary>The rewritten file, once the view should move to it. Its cleaner ends the purge.</summary>
+    /// <summary>
+    /// The rewritten file, once the view should switch to it. That file's cleaner finishes the purge.
+    /// </summary>
     public ViewFile? Successor { get; private set; }
 
     /// <summary>Takes the next step, without waiting for a rewrite.</summary>
@@ -71,7 +73,7 @@ internal sealed class FolderCleaner(
         }
     }
 
-    /// <summary>Call it when the view stops following into the file.</summary>
+    /// <summary>Call it when the view stops writing events to the file.</summary>
     public async Task EndRewriteAsync()
     {
         (var rewrite, _rewrite) = (_rewrite, null);

@@ -8,7 +8,7 @@ internal interface IEventSource
 
     /// <summary>
     /// Whether the event at an offset is still to be handled. An erase or a restore can remove it, and a
-    /// change of the skips may concern it.
+    /// change of the skips may affect it.
     /// </summary>
     Task<bool> HasEventAsync(long offset, CancellationToken stop);
 

@@ -10,9 +10,9 @@ using RaftAkka.Views.Translating;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Makes the times of tracked rows UTC, as a load does. An event thus sees the same row, whether or not a
-/// batch has ended before it. It also acts before each save, because EF Core sees no change between a local
-/// and a UTC time with the same digits.
+/// Converts the times in tracked rows to UTC, as loading them would. A handler thus sees the same row,
+/// whether or not a batch ended before its event. It also converts before each save, because EF Core sees no
+/// change between a local and a UTC time with the same digits.
 /// </summary>
 internal sealed class UtcTimes : IDisposable
 {
@@ -64,7 +64,7 @@ internal sealed class UtcTimes : IDisposable
     /// <param name="parts">The members of the complex value.</param>
     private sealed class Member(IPropertyBase property, Member[] parts)
     {
-        // EF Core's own setter would skip the value, because it equals the former one.
+        // Set the field directly: EF Core's setter would skip the value, because it equals the old one.
         private readonly FieldInfo? _field = property.FieldInfo;
         private readonly object[]? _index = property.IsIndexerProperty() ? [property.Name] : null;
         private readonly bool _isShadow = property.IsShadowProperty();
@@ -124,7 +124,8 @@ internal sealed class UtcTimes : IDisposable
             {
                 if (part.Converted(part.Get(owner)) is not { } value) continue;
 
-                // Other code may share an immutable value, as it shares a constant.
+                // Copy an immutable value before changing it, because other code may share it, such as
+                // through a constant.
                 if (part._field is { IsInitOnly: true }) owner = Types.ShallowCopy(owner);
                 part.Set(changed = owner, value);
             }

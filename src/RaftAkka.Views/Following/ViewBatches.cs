@@ -19,7 +19,8 @@ namespace RaftAkka.Views.Following;
 internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress, IEventSource source)
     : IWatchedWorker
 {
-    // A longer back-off asks the journal this often whether a skip or an erase has ended it.
+    // During a longer back-off, the view asks the journal this often whether a skip or an erase has removed
+    // the event.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private readonly EventAttempts _attempts = new(plan);
@@ -85,7 +86,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         return Task.FromResult<Interruption?>(source.Skips is { IsTrialOver: true } ? new ClaimLost() : null);
     }
 
-    // Null without an answer.
+    // Returns null if the journal does not answer.
     private async Task<bool?> HasEventAsync(long offset, CancellationToken stop)
     {
         try

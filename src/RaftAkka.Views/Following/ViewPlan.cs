@@ -45,7 +45,7 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
 
     public required Func<JournalClient> Journal { get; init; }
 
-    /// <summary>Whether the catalog lets it run; null in the simulator.</summary>
+    /// <summary>Whether the catalog lets this release run the view; null in the simulator.</summary>
     public ReleaseGate? Release { get; set; }
 
     /// <summary>Turns the id in the folder into the one that names this process's server.</summary>

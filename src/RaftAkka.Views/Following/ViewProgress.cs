@@ -104,7 +104,7 @@ internal sealed class ViewProgress(ViewPlan plan)
 
     public void OnPurged(long through) => Set(_now with { PurgedThrough = through });
 
-    /// <param name="offsets">Names each skip that this code uses.</param>
+    /// <param name="offsets">A description of each skip that this code version uses.</param>
     public void OnSkips(IReadOnlyList<string> offsets) => Set(_now with { Skips = offsets });
 
     /// <param name="sentence">Null if the view is no longer stuck.</param>

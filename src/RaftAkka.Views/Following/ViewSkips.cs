@@ -8,19 +8,19 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Keeps one file in agreement with the journal's skips. A copy never leaves an event out on its own. It
-/// tells the journal what it has found, and then follows the decision for its code, as all copies do.
+/// Keeps one file consistent with the journal's skips. A copy never skips an event on its own. It reports its
+/// outcome to the journal, and then follows the decision for its code version, as all copies do.
 /// </summary>
 /// <remarks>
-/// If an operator skips the event at which this copy is stuck, the decision is to skip. A code that gets to
-/// the event later tries it, and the first of its copies with an outcome decides.
+/// If an operator skips the event at which this copy is stuck, the decision is to skip. A code version that
+/// reaches the event later tries it, and the first of its copies to report an outcome decides.
 /// </remarks>
 internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progress)
 {
-    /// <summary>New code skips an event after so many failures in a row.</summary>
+    /// <summary>New code skips an event after this many consecutive failures.</summary>
     public const int AttemptsMax = 5;
 
-    // The skips whose last decision this copy has made, or has found to be that of its code.
+    // The skips whose latest decision this copy has made, or has found to belong to its code version.
     private readonly HashSet<long> _confirmed = [];
     private Dictionary<long, ViewSkip> _all = [];
     private HashSet<long> _skipped = [];
@@ -39,10 +39,10 @@ internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progr
     private string Code => plan.Layout.Fingerprint;
 
     /// <summary>Reads the skips. Read the page again afterwards, because they may be newer than it.</summary>
-    /// <param name="revision">That of the last page.</param>
+    /// <param name="revision">The skip revision of the last page.</param>
     /// <param name="reached">The file has passed the events up to this offset.</param>
     /// <param name="stop">Ends the wait.</param>
-    /// <returns>Why the file's rows contradict them; null if the file can continue.</returns>
+    /// <returns>Why the file's rows contradict the skips; null if the file can continue.</returns>
     public async Task<string?> LoadAsync(long revision, long reached, CancellationToken stop)
     {
         var listed = await plan.Journal().ListSkipsAsync(revision, stop).ConfigureAwait(false);
@@ -75,8 +75,8 @@ internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progr
         return null;
     }
 
-    /// <summary>Tells the journal one thing that this copy has found out about a skipped event.</summary>
-    /// <returns>False if there was nothing to tell. Otherwise the skips have changed.</returns>
+    /// <summary>Reports one outcome of a skipped event to the journal.</summary>
+    /// <returns>False if there was nothing to report. Otherwise the skips have changed.</returns>
     public async Task<bool> TryDecideAsync(long reached, CancellationToken stop)
     {
         foreach (var (offset, skip) in _all)
@@ -134,7 +134,8 @@ internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progr
                 : IsTrialOver ? SkipOutcome.Failed
                 : null;
 
-        // After a rollback, a code repeats its decision, so that the tool and the page show that one.
+        // After a rollback, the older code version records its decision again, so that the tool and the page
+        // show that decision.
         if (skip.Decisions is [.., var last] && last.Code == Code) _confirmed.Add(offset);
         return skip.IsUsedBy(Code) switch
         {
@@ -146,7 +147,7 @@ internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progr
 
     /// <summary>The last event that has kept this copy from continuing.</summary>
     /// <param name="Offset">Its offset.</param>
-    /// <param name="Orders">The <see cref="ViewSkip.Orders"/> that it had before.</param>
-    /// <param name="Failures">The failures in a row that it has caused.</param>
+    /// <param name="Orders">The <see cref="ViewSkip.Orders"/> of its skip before this copy got stuck.</param>
+    /// <param name="Failures">The number of consecutive failures that it has caused.</param>
     private readonly record struct Suspect(long Offset, long Orders, int Failures);
 }

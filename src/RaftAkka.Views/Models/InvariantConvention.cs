@@ -35,7 +35,7 @@ internal sealed class InvariantConvention : ConventionExtension
     public override void ProcessModelFinalizing(
         IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
     {
-        // A foreign key has the converter of its principal, so this reads all of them before it changes one.
+        // A foreign key has the converter of its principal, so read all converters before changing any.
         var properties = Types.Walk<IMutableTypeBase>(
                 ((IMutableModel)modelBuilder.Metadata).GetEntityTypes(),
                 type => type.GetDeclaredComplexProperties().Select(one => one.ComplexType))
@@ -52,7 +52,8 @@ internal sealed class InvariantConvention : ConventionExtension
 
     private static void Complete(IMutableProperty property, Type? converted)
     {
-        // The type's mapping does this for EF Core. Libraries such as linq2db look at the property.
+        // EF Core gets this converter from the type mapping. Libraries such as linq2db only look at the
+        // property.
         var stored = (converted ?? property.ClrType).Plain();
         if (converted is null && stored == typeof(DateTime)) property.SetValueConverter(StoredForms.Utc);
         if (property.DeclaringType.IsMappedToJson()) return;
@@ -65,7 +66,8 @@ internal sealed class InvariantConvention : ConventionExtension
             property.SetTypeMapping(StoredForms.NoCase);
     }
 
-    // The ready-made converters of EF Core name their culture, and providers recognize some by their class.
+    // EF Core's built-in converters are not wrapped: they specify their culture, and providers recognize some
+    // by their class.
     private static ValueConverter? Wrap(ValueConverter? converter) =>
         converter is null || (converter.GetType().Namespace == typeof(ValueConverter).Namespace
             && !converter.GetType().IsMadeFrom(typeof(ValueConverter<,>)))

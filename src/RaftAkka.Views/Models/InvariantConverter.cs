@@ -4,7 +4,9 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.Views.Models;
 
-/// <summary>Stands for a converter of the application, which is what the model's facts describe.</summary>
+/// <summary>
+/// A wrapper around one of the application's converters. The model's facts describe the inner converter.
+/// </summary>
 internal interface IWrapsConverter
 {
     ValueConverter Inner { get; }

@@ -3,7 +3,9 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace RaftAkka.Views.Models;
 
-/// <summary>Names the values that each copy would invent for itself. It names none without a proof.</summary>
+/// <summary>
+/// Finds values that each copy of a view would generate differently. It only reports those that it can prove.
+/// </summary>
 internal static class InventedValues
 {
     private const string Differs = "would differ between instances";

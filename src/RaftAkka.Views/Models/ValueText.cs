@@ -119,7 +119,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
 
     private string Opaque(string text)
     {
-        // What EF Core's own comparers capture is not the application's.
+        // Objects captured by EF Core's own comparers do not belong to the application.
         types.Code.HasOpaqueObjects |= !_open.Any(one => one is ValueComparer
             && one.GetType().Definition() is var type && type != typeof(ValueComparer<>)
             && TypeShapes.IsOfFramework(type));

@@ -8,7 +8,8 @@ namespace RaftAkka.Views.Models;
 /// <summary>Collects the application's code that a model mentions, and hashes it with the handler.</summary>
 internal sealed class ViewCode
 {
-    // The model's facts have the result of these, without the indexes that need no build.
+    // These methods are not hashed: the model's facts already cover their result, except for indexes that
+    // need no rebuild.
     private static readonly string[] ModelBuilders = ["OnModelCreating", "ConfigureConventions"];
 
     private readonly HashSet<MemberInfo> _mentioned = [];
@@ -23,7 +24,7 @@ internal sealed class ViewCode
             _mentioned.Add(member);
     }
 
-    /// <param name="roots">Has the code that reads events.</param>
+    /// <param name="roots">The roots of the code that reads events.</param>
     /// <param name="context">The class of the view's context.</param>
     /// <param name="handler">The class of its handler.</param>
     /// <param name="isRegistered">Whether the application's services create that handler.</param>
@@ -39,7 +40,8 @@ internal sealed class ViewCode
         else roots.Add(new Service(handler, Creator.Container));
         roots.Services.Add(new Service(context, Creator.RaftAkka) { Ignored = ignored });
 
-        // The context counts with what EF Core calls, so a new query or index costs no build.
+        // Only the context's members that EF Core calls are hashed, so a new query or index causes no
+        // rebuild.
         var ofContext = context.WithBases().Where(type => !ApplicationBuild.IsOfPlatform(type))
             .SelectMany(type => type.GetMembers(Types.Own)).Where(member => member switch
             {
@@ -54,8 +56,8 @@ internal sealed class ViewCode
         return CodeHash.Of(roots);
     }
 
-    // The registration may choose a subclass, or be a factory that fills the handler's properties. To create
-    // a handler here would not show that code, and might need the view that is only starting.
+    // The registration may choose a subclass, or be a factory that fills the handler's properties. Creating a
+    // handler here would not reveal that code, and might need the view that is only starting.
     private static void AddRegistered(CodeRoots roots, Type handler)
     {
         var build = new ApplicationBuild(roots.Assemblies, others: []);

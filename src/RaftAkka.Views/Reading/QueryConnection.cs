@@ -67,7 +67,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
 
     // A collation must sort as it did for the handler, which wrote the indexes. The other overload calls this
-    // one. Ours ignore the culture, and need not pay for a change of it.
+    // one. Our own collations ignore the culture, so they skip the cost of switching it.
     public override void CreateCollation<T>(string name, T state, Func<T, string, string, int>? comparison)
     {
         var needsCulture = comparison is not null && name is not (Collations.Decimal or Collations.Instant);
@@ -88,7 +88,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     {
         if (Watch is not { } watch) return execute();
 
-        // A query within the loop over another one must not cancel that loop later.
+        // A nested query's token must not later cancel the outer query's loop.
         var afterwards = IsReading ? watch.Token : mode.Token;
         watch.Token = mode.Token;
         try

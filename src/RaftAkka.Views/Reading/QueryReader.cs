@@ -7,7 +7,7 @@ using Microsoft.Data.Sqlite;
 namespace RaftAkka.Views.Reading;
 
 /// <summary>
-/// Puts the later rows of a query under its <see cref="StatementWatch"/>, whichever library reads them.
+/// Reads each row of a query under its <see cref="StatementWatch"/>, whichever library consumes the rows.
 /// SQLite's own reader has no constructor for a subclass.
 /// </summary>
 [SuppressMessage("Design", "CA1010", Justification = "The interface comes from the base class.")]
@@ -39,7 +39,7 @@ internal sealed class QueryReader(SqliteDataReader inner, StatementWatch watch) 
     public override Task<bool> NextResultAsync(CancellationToken cancellationToken) =>
         RunAsync(inner.NextResult, cancellationToken);
 
-    // The base class disposes by this method.
+    // The base class's Dispose calls this method.
     public override void Close() => inner.Close();
 
     public override IEnumerator GetEnumerator() => new DbEnumerator(this);

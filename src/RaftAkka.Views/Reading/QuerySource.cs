@@ -16,8 +16,8 @@ internal readonly record struct WaitMode(bool IsAsync, CancellationToken Token =
 /// <param name="name">The view's name.</param>
 /// <param name="wait">Waits for a file, which may be stale if the first argument says so.</param>
 /// <param name="slots">Shared by the views of an actor system.</param>
-/// <param name="timeout">The longest wait for those.</param>
-/// <param name="refuse">Creates the exception of a query that has waited in vain, from its message.</param>
+/// <param name="timeout">The longest wait for a slot or a permit.</param>
+/// <param name="refuse">Creates the exception for a query whose wait has timed out, from its message.</param>
 internal sealed class QuerySource(
     string name, Func<bool, WaitMode, ValueTask<SharedFile>> wait, QuerySlots slots, TimeSpan timeout,
     Func<string, Exception> refuse)

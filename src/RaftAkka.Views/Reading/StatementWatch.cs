@@ -37,7 +37,7 @@ internal sealed class StatementWatch : IDisposable
 
     private enum Call { Synchronous, Asynchronous, WithoutPermit }
 
-    /// <summary>Cancels the statement that runs, also while it looks for its later rows.</summary>
+    /// <summary>Cancels the statement that runs, even while it is fetching later rows.</summary>
     public CancellationToken Token { get; set; }
 
     /// <summary>Whether the last call was interrupted because no permit was free.</summary>
@@ -46,7 +46,10 @@ internal sealed class StatementWatch : IDisposable
     /// <summary>Whether the next asynchronous call should first wait for a permit.</summary>
     public bool NeedsPermit => _isSlow && !_hasPermit;
 
-    /// <summary>Runs a statement up to its next row. SQLite only says "interrupted"; this says why.</summary>
+    /// <summary>
+    /// Runs a statement up to its next row. SQLite only reports "interrupted", so this throws an exception
+    /// with the reason.
+    /// </summary>
     public T Run<T>(Func<T> step, bool isAsync)
     {
         (_interruption, IsTurnedAway) = (null, false);
@@ -65,7 +68,7 @@ internal sealed class StatementWatch : IDisposable
         }
     }
 
-    /// <summary>Waits without a thread.</summary>
+    /// <summary>Waits without blocking a thread.</summary>
     public async Task WaitForPermitAsync(CancellationToken token)
     {
         Release();
@@ -82,7 +85,7 @@ internal sealed class StatementWatch : IDisposable
         Release();
     }
 
-    // The pool lends the handle to another connection next.
+    // Removes the progress handler, because the pool will reuse the handle for another connection.
     public void Dispose()
     {
         raw.sqlite3_progress_handler(_handle, 0, null, null);
@@ -157,7 +160,8 @@ internal sealed class StatementWatch : IDisposable
         _sliceEnd = new Timer(_ => OnSliceEnd(), null, TimeSlice, TimeSlice);
     }
 
-    // Between two rows, a reader loses its slot. It loses its permit too, once it has rested for a slice.
+    // Between two rows, a reader loses its slot. It loses its permit too, once it has been idle for a whole
+    // slice.
     private void OnSliceEnd()
     {
         lock (_lock)

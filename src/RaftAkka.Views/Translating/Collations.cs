@@ -10,7 +10,7 @@ internal static class Collations
     public const string Decimal = "EF_DECIMAL";
     public const string Instant = "RAFTAKKA_INSTANT";
 
-    /// <summary>A query that has a row if a file's schema names any other collation.</summary>
+    /// <summary>A query that returns a row if a file's schema names any other collation.</summary>
     public const string FindOthers = $"""
         SELECT 1 FROM sqlite_master
         WHERE replace(replace(sql, 'COLLATE "{Decimal}"', ''), 'COLLATE "{Instant}"', '') LIKE '%COLLATE%'
@@ -27,7 +27,7 @@ internal static class Collations
         connection.CreateCollation(Instant, (left, right) => Compare(left, right, AsInstant));
     }
 
-    // An exception in a collation ends the process, so a text that is no such value sorts last.
+    // An exception in a collation crashes the process, so a string that cannot be parsed sorts last.
     private static int Compare<T>(string left, string right, Func<string, T?> parse)
         where T : struct, IComparable<T> => (parse(left), parse(right)) switch
         {
@@ -42,7 +42,7 @@ internal static class Collations
             ? value
             : null;
 
-    // Without a date, .NET would take today's, and an index would change its order overnight.
+    // Requires a date: without one, .NET would use today's, and an index would change its order overnight.
     private static DateTimeOffset? AsInstant(string text) => text is [_, _, _, _, '-', _, _, '-', ..]
         && DateTimeOffset.TryParse(
             text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var value)

@@ -3,7 +3,9 @@ using static System.Linq.Expressions.ExpressionType;
 
 namespace RaftAkka.Views.Translating;
 
-/// <summary>Rewrites a comparison. Where it can, it leaves a column bare, for its index.</summary>
+/// <summary>
+/// Rewrites a comparison. Where it can, it leaves a column unwrapped, so that SQLite can use its index.
+/// </summary>
 /// <param name="rewrite">Rewrites an operand.</param>
 internal sealed class Comparisons(Func<Expression, Expression> rewrite)
 {
@@ -25,7 +27,8 @@ internal sealed class Comparisons(Func<Expression, Expression> rewrite)
         var isEnum = first.Type.Plain().IsEnum || second.Type.Plain().IsEnum;
         var isComputed = !Scalars.IsBare(first) || !Scalars.IsBare(second);
 
-        // A computed enum may be a number beside a column's name. And EF Core writes a = b IN (...).
+        // A computed enum may be a number while the column stores names. And for a computed bool, EF Core
+        // writes a = b IN (...).
         if (isComputed && (isEnum || (left.Type.Plain() == typeof(bool) && right is not ConstantExpression)))
             return Exactly(node);
         if (first == left && second == right) return Direct(node);

@@ -15,7 +15,7 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
 {
     private const string Binary = "BINARY";
 
-    // No UTF-8 has this byte, so it sorts behind every character.
+    // This byte never occurs in UTF-8, so it sorts after every character.
     private static readonly byte[] BehindAll = [0xFF];
 
     IEnumerable<IMethodCallTranslator> IMethodCallTranslatorPlugin.Translators => [this];
@@ -65,7 +65,7 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
         value.TypeMapping is { StoreType: not "TEXT" } && StoredType(value) == typeof(decimal);
 
     // In SQLite, a result inherits a collation that any of its operands names. "10" and "9" must not sort as
-    // numbers only because a price has chosen them.
+    // numbers just because a decimal in a condition has selected them.
     private SqlExpression Collated(SqlExpression value)
     {
         var stored = StoredType(value);
@@ -81,7 +81,7 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
         return new CollateExpression(value, collation);
     }
 
-    // This also takes a value out of its box.
+    // This also removes the boxing of a value.
     private SqlExpression Mapped(SqlExpression value) =>
         sql.ApplyDefaultTypeMapping(sql.ApplyDefaultTypeMapping(value));
 

@@ -30,16 +30,18 @@ internal static class Markers
             : order < 0 == kind is ExpressionType.LessThan or ExpressionType.LessThanOrEqual;
     }
 
-    /// <summary>Takes <paramref name="plain"/> if the stored forms of both values sort rightly.</summary>
+    /// <summary>Takes <paramref name="plain"/> if the stored forms of both values sort correctly.</summary>
     public static T IfSorted<T>(object? left, object? right, T plain, T exact) => exact;
 
-    /// <summary>Sorts by the value if its stored form sorts rightly, and else by its rank.</summary>
+    /// <summary>Sorts by the value if its stored form sorts correctly, and else by its rank.</summary>
     public static T SortKey<T>(T value, object? rank) => value;
 
     /// <summary>Looks for a range of strings, unless the column has a converter.</summary>
     public static bool HasPrefix(string text, string prefix, bool exact, bool isOrdinal) => exact;
 
-    /// <summary>Gives SQL a local time as its clock shows it, and not as UTC.</summary>
+    /// <summary>
+    /// Passes a local time to SQL with its wall-clock digits, without converting it to UTC.
+    /// </summary>
     public static T WallClock<T>(T time) => time;
 
     /// <summary>Gives a computed value the collation that a column of its type has.</summary>

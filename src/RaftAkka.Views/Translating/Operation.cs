@@ -11,7 +11,7 @@ internal readonly record struct Operand(Type Type, bool IsRequired);
 
 /// <summary>
 /// A part of a query that .NET computes, because SQLite's own function or operator gives another answer. All
-/// values are operands, so the process has one operation for each shape of code.
+/// values are passed as operands, so the process caches one operation for each distinct expression.
 /// </summary>
 internal sealed class Operation
 {

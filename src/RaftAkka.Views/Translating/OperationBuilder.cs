@@ -4,7 +4,7 @@ using System.Linq.Expressions;
 namespace RaftAkka.Views.Translating;
 
 /// <summary>
-/// Cuts nested operations, such as <c>name.ToLower().Contains(term)</c>, out of a query. They become one
+/// Extracts nested operations, such as <c>name.ToLower().Contains(term)</c>, from a query. They become one
 /// <see cref="Operation"/>, and SQL computes its operands.
 /// </summary>
 internal sealed class OperationBuilder : ExpressionVisitor

@@ -30,7 +30,7 @@ internal static class QueryOperators
                 call.Update(
                     null, [Select(call.Arguments[0], Markers.CallCollated), .. call.Arguments.Skip(1)]),
 
-            // One side may have an enum's names, and the other its numbers.
+            // One side may store an enum as names, and the other as numbers.
             ("Contains", [MethodCallExpression { Method.Name: "Select" } source, var item])
                 when element!.IsEnum && !IsColumn(LambdaOf(source.Arguments[1]).Body) =>
                 Call(name, [typeof(long?)], Select(source, Number), Number(item)),
@@ -78,7 +78,7 @@ internal static class QueryOperators
         return Expression.Quote(Expression.Lambda(lambda.Type, change(lambda.Body), lambda.Parameters));
     }
 
-    // EF Core has boxed the keys of an application's own join.
+    // For a join that the application has written, EF Core has already boxed the keys.
     private static Expression JoinKey(Expression key) => key is UnaryExpression box && Scalars.IsPacking(box)
         ? box.Update(box.Operand.Type.Plain().IsEnum ? Number(box.Operand) : Opaque(box.Operand))
         : key;

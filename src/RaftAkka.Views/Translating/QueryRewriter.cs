@@ -4,8 +4,9 @@ using System.Linq.Expressions;
 namespace RaftAkka.Views.Translating;
 
 /// <summary>
-/// Makes a query mean what it means on a list. SQL keeps the operators of LINQ, logic and comparisons, which
-/// need its indexes. .NET computes all other operations on values, unless this class knows SQLite's to agree.
+/// Makes a query return the same results as LINQ to Objects. LINQ operators, logic and comparisons stay in
+/// SQL, because they need its indexes. .NET computes all other operations on values, unless SQLite is known
+/// to give the same result.
 /// </summary>
 internal sealed class QueryRewriter : ExpressionVisitor
 {
@@ -58,7 +59,7 @@ internal sealed class QueryRewriter : ExpressionVisitor
 
     private Expression Branch(Expression node) => node switch
     {
-        // A nested choice may have an enum's number where the other branch has its name.
+        // A nested conditional may yield an enum as a number, while the other branch yields it as a name.
         ConditionalExpression or BinaryExpression when node.Type.Plain().IsEnum =>
             Exactly(Expression.Convert(node, node.Type)),
         _ when Scalars.IsOperation(node) => Exactly(node),
@@ -100,7 +101,7 @@ internal sealed class QueryRewriter : ExpressionVisitor
                     nameof(Markers.HasPrefix), null, Visit(text), Visit(start), Exactly(call),
                     Expression.Constant(isOrdinal));
 
-            // These agree, and are several times faster.
+            // SQLite gives the same results for these, and is several times faster.
             case (nameof(string.IsNullOrEmpty), _):
             case (nameof(string.Contains), [var whole, var part])
                 when call.Arguments.Count == 1 && part.Type == typeof(string) && !Scalars.IsOperation(whole):
@@ -110,6 +111,6 @@ internal sealed class QueryRewriter : ExpressionVisitor
         }
     }
 
-    // EF Core translates no call with that many operands. It runs it in the last Select, or refuses it.
+    // With too many operands, the node is left to EF Core, which runs it in the last Select or refuses it.
     private Expression Exactly(Expression node) => OperationBuilder.Build(node, Rewrite) ?? base.Visit(node);
 }

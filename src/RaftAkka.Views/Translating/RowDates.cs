@@ -4,8 +4,8 @@ using Microsoft.EntityFrameworkCore.Query;
 namespace RaftAkka.Views.Translating;
 
 /// <summary>
-/// Lets the times that meet a row's <c>Date</c> keep their digits. As an instant, the local midnight of
-/// <see cref="DateTime.Today"/> would equal no row's date.
+/// Keeps the wall-clock digits of times that are compared with a row's <c>Date</c>. Converted to UTC, the
+/// local midnight of <see cref="DateTime.Today"/> would equal no row's date.
 /// </summary>
 internal static class RowDates
 {
@@ -16,7 +16,8 @@ internal static class RowDates
 
     /// <summary>
     /// Marks the dates that an operator selects, or looks up among given values. EF Core then writes each
-    /// value that meets one in the same way. A column keeps its own form, because it may have a converter.
+    /// value that is compared with such a date in the same form. A column keeps its own form, because it may
+    /// have a converter.
     /// </summary>
     public static MethodCallExpression Mark(MethodCallExpression call) =>
         call.Method.DeclaringType != typeof(Queryable) ? call : (call.Method.Name, call.Arguments) switch
@@ -29,7 +30,8 @@ internal static class RowDates
             _ => call,
         };
 
-    // EF Core has evaluated all values but those of a row, and those of the clock, which are static.
+    // EF Core has already evaluated everything except row values and clock reads, and the clock's members are
+    // static.
     private static bool IsOfRow(Expression? node, bool isDate = false) => node switch
     {
         null => false,

@@ -67,7 +67,8 @@ internal sealed class StoredForms : IRelationalTypeMappingSourcePlugin
         new DoubleTypeMapping("REAL", dbType), JsonDoubleReaderWriter.Instance,
         new ValueConverter<T, double>(write, read), converter: null);
 
-    // EF Core would take the inner one's converter for that of the mapping, and replace it with a property's.
+    // Hides the inner reader's converter. EF Core would mistake it for the mapping's converter, and replace
+    // it with a property's.
     private sealed class JsonForm<T>(JsonValueReaderWriter<T> inner) : JsonValueReaderWriter<T>
     {
         public override Expression ConstructorExpression => Expression.Constant(this);
