@@ -130,7 +130,7 @@ internal sealed class RestoreAtStart(
         }
     }).GetAwaiter().GetResult();
 
-    // Has the value of backup.restore at the last start without data.
+    // Stores the value that backup.restore had at the last start without data.
     private static HintFile EmptyStartOf(RaftNodeSettings settings) =>
         new(settings.DataDirectory, "restore-setting", isNeeded: _ => settings.RestoresToPast);
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using RaftAkka.Dispatch;
 using RaftAkka.Telemetry;
 
-// The template and the settings reference name these types with the assembly RaftAkka.
+// The template and the settings reference refer to these types with the assembly name RaftAkka.
 [assembly: TypeForwardedTo(typeof(ApplicationScheduler))]
 [assembly: TypeForwardedTo(typeof(BlockingPinnedDispatcherConfigurator))]
 [assembly: TypeForwardedTo(typeof(CallerRunsDispatcherConfigurator))]

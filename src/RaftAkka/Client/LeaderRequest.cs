@@ -6,8 +6,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Repeats a request to whichever server leads, until its call has ended. The status of the servers shows the
-/// leader.
+/// Retries a request at the current leader until its call has ended. It finds the leader from the servers'
+/// status.
 /// </summary>
 internal abstract class LeaderRequest<TResult>(
     AdminCall<TResult> call, RaftClientSettings settings, IServers servers, string[] known)

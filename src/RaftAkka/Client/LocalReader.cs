@@ -15,7 +15,7 @@ internal sealed class LocalReader(ClientContext context, CommandSession session,
     /// <summary>The server; null if there is none, or if it has just refused a poll.</summary>
     public Connection? Ready => _server?.AvoidedUntil <= context.Now ? _server : null;
 
-    /// <summary>When it next needs a keep-alive or a connection.</summary>
+    /// <summary>When the server next needs a keep-alive or a connection.</summary>
     public TimeSpan NextDue => _server?.IdleFrom ?? (Address is null ? TimeSpan.MaxValue : context.Now);
 
     private string? Address => context.Map.Addresses.FirstOrDefault(context.Servers.IsLocal);

@@ -5,14 +5,14 @@ using RaftAkka.Protocol.Messages.Clients;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Holds the answers that a leader has given without a round, until witnesses confirm them. If they do not,
-/// the answer is discarded, and the queries are sent again for the leader's own round.
+/// Holds the answers that a leader has given without a heartbeat round, until witnesses confirm them. If they
+/// do not, the answer is discarded, and the queries are sent again for the leader's own round.
 /// </summary>
 /// <param name="context">The objects that the client's parts share.</param>
 /// <param name="batches">The open batches.</param>
 /// <param name="witnesses">Chooses the witnesses.</param>
 /// <param name="timer">The client's timer.</param>
-/// <param name="accept">Ends calls with a confirmed answer from a sender.</param>
+/// <param name="accept">Completes the calls with a confirmed answer and its sender.</param>
 internal sealed class WitnessedReads(
     ClientContext context, OpenBatches batches, Witnesses witnesses, WakeTimer timer,
     Action<BatchResults, IActorRef> accept)
@@ -40,7 +40,7 @@ internal sealed class WitnessedReads(
         Settle(batch, attempt);
     }
 
-    /// <summary>Gives up the tries whose witnesses are overdue.</summary>
+    /// <summary>Gives up the attempts whose witnesses are overdue.</summary>
     public void OnTick()
     {
         foreach (var batch in batches.ToLeader.ToArray())

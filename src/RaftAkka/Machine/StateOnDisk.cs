@@ -14,7 +14,7 @@ internal sealed class StateOnDisk(
     IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage, Action<OffsetMarker> mark)
     : IStateDigest
 {
-    // Most batches take less than a millisecond, but their thread may lose its core.
+    // Most batches take less than a millisecond, but their thread may be descheduled.
     private const int BatchWaitMs = 20;
 
     private volatile StorageException? _failure;
@@ -109,13 +109,14 @@ internal sealed class StateOnDisk(
         _isOffered = true;
     }
 
-    /// <summary>Refuses <see cref="TryOpenView"/> until the next batch has ended.</summary>
+    /// <summary>Makes <see cref="TryOpenView"/> return null until the next batch has ended.</summary>
     public void Withhold() => _isOffered = false;
 
     /// <summary>See <see cref="ILocallyRead.OfferViews"/>.</summary>
     public IStateView? TryOpenView()
     {
-        // Behind a checkpoint or a disk that hangs, only the first readers wait.
+        // While a checkpoint or a hung disk holds the lock, only the first readers wait. Later ones give up
+        // at once.
         var hasEntered = InUse.TryEnter(_isBusy ? 0 : BatchWaitMs);
         _isBusy = !hasEntered;
         if (!hasEntered) return null;

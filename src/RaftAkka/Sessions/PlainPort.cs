@@ -6,8 +6,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Sessions;
 
 /// <summary>
-/// A port without TLS knows no users. So while a machine's data needs a password, this port serves it only
-/// to the processes of the members, whose endpoints check their callers.
+/// A port without TLS cannot identify its callers. So while a machine's data needs a password, this port
+/// serves it only to the processes of the members, whose endpoints authenticate their callers.
 /// </summary>
 /// <param name="system">The server's actor system.</param>
 /// <param name="name">The server's group.</param>
@@ -17,7 +17,7 @@ internal sealed class PlainPort(ActorSystem system, GroupName name)
     private readonly bool _hasTls = TlsSettings.IsOn(system.Settings.Config)
         || system.Settings.Config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl");
 
-    // Each batch asks, and comparing an address with the members parses theirs.
+    // Caches the last result: every batch asks, and each comparison parses the members' addresses.
     private (Address Of, bool IsMember)? _known;
 
     /// <summary>The reason for a client that this port <see cref="Refuses"/>.</summary>
@@ -26,14 +26,14 @@ internal sealed class PlainPort(ActorSystem system, GroupName name)
     /// <summary>Call when the members may have changed.</summary>
     public void OnViewChanged() => _known = null;
 
-    /// <summary>Whether a client gets no data now.</summary>
+    /// <summary>Whether a client is currently denied access to data.</summary>
     public bool Refuses(IActorRef client) => _group.Guard is { RequiresLogin: true } && IsOutside(client);
 
-    /// <summary>Whether passwords keep a client out, if they are on.</summary>
+    /// <summary>Whether a client would be denied access if passwords were on.</summary>
     public bool Guards(IActorRef client) => _group.Guard is not null && IsOutside(client);
 
     /// <summary>Whether a client has come through a port without TLS, from no member's process.</summary>
-    /// <remarks>Akka gives a remote message without a sender the local dead letters.</remarks>
+    /// <remarks>Akka uses the local dead letters as the sender of a remote message that has none.</remarks>
     public bool IsOutside(IActorRef client) => !_hasTls
         && (client.Path.Address is { HasGlobalScope: true } remote
             ? !IsMember(remote)

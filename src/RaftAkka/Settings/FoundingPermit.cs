@@ -6,7 +6,8 @@ namespace RaftAkka.Settings;
 
 /// <summary>
 /// Whether empty servers may bootstrap a cluster without an operator's <c>init</c>. They cannot tell a first
-/// start from the loss of all volumes, so a deployment needs a permit. It expires, so it may be forgotten.
+/// start from the loss of all volumes, so a deployment needs a permit. A permit expires, so it does no harm
+/// to leave it in the settings.
 /// </summary>
 /// <param name="settings">The settings of a server.</param>
 /// <param name="isDeployed">Whether the server runs outside Development and the test kit.</param>
@@ -22,7 +23,8 @@ internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
     private bool IsPossible =>
         settings.Founder is FounderKind.Servers or FounderKind.Application && !_hasDnsNames;
 
-    // Other servers with raft.servers promise to wait for init, whose result their programs may use.
+    // Other servers with raft.servers have no implied permit. They promise to wait for init, and their
+    // programs may rely on its result.
     private bool IsImplied => settings switch
     {
         { Servers.Count: 0 } => !isDeployed || settings.Members.All(IsLocal),
@@ -33,7 +35,9 @@ internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
     public bool IsValid(DateTimeOffset now) =>
         IsPossible && (IsImplied || (Text is { } text && FaultOf(text, now) is null));
 
-    /// <summary>The other way to a new cluster than <c>init</c>, in sentences; empty without one.</summary>
+    /// <summary>
+    /// Advice on how to bootstrap without <c>init</c>, in sentences; empty if that is impossible.
+    /// </summary>
     public string Advice(DateTimeOffset now)
     {
         var cure = $"set {Setting} to {now.UtcDateTime.AddDays(1):yyyy-MM-dd}, and restart the server.";
@@ -61,7 +65,7 @@ internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
         _ => null,
     };
 
-    // A time of day alone, which .NET's lenient parser takes for today's, would never expire.
+    // Requires a date. .NET's lenient parser would read a time of day as today's, which would never expire.
     private static DateTimeOffset? EndOf(string text) =>
         DateOnly.TryParseExact(text, "yyyy-M-d", CultureInfo.InvariantCulture, default, out var day)
             ? new DateTimeOffset(day, TimeOnly.MaxValue, TimeSpan.Zero)

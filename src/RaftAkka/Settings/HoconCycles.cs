@@ -4,7 +4,7 @@ using Akka.Configuration.Hocon;
 namespace RaftAkka.Settings;
 
 /// <summary>
-/// Finds HOCON that refers to itself. Akka's parser accepts such a cycle, and makes one of each
+/// Finds HOCON that refers to itself. Akka's parser accepts such a cycle, and creates one for each
 /// <c>${?NAME}</c>. Akka's classes then follow it until the stack overflows, as in <c>GetConfig</c>.
 /// </summary>
 internal sealed class HoconCycles
@@ -20,7 +20,7 @@ internal sealed class HoconCycles
             throw new RaftConfigurationException("The actor system's HOCON", [mistake]);
     }
 
-    /// <summary>The mistake of a cycle, also in a value that another hides; null if there is none.</summary>
+    /// <summary>The error message for a cycle, even in an overridden value; null if there is none.</summary>
     public static string? MistakeIn(Config config)
     {
         var search = new HoconCycles();

@@ -1,8 +1,8 @@
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Exempts code from the check for determinism at the start, because its effect reaches no state and no row.
-/// Examples are a time that decides whether to log a line, and a field that is only a cache.
+/// Exempts code from the check for determinism at the start, because its effect never ends up in a state or a
+/// row. Examples are a time that decides whether to log a line, and a field that is only a cache.
 /// </summary>
 /// <remarks>
 /// Without it, the start fails if the <c>Apply</c> of an aggregate or a state machine, or the handler of a

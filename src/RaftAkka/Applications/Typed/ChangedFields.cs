@@ -5,7 +5,7 @@ namespace RaftAkka.Typed;
 
 /// <summary>
 /// Finds the fields that the handlers of a class change in their own object. That data is in no state and no
-/// row, so another object of the class lacks it.
+/// row, so it is lost whenever a new object of the class is created.
 /// </summary>
 internal static class ChangedFields
 {
@@ -14,7 +14,9 @@ internal static class ChangedFields
 
     /// <param name="code">The class.</param>
     /// <param name="handlers">The methods that run after its constructor.</param>
-    /// <param name="cure">Says who lacks the data, and where to keep it.</param>
+    /// <param name="cure">
+    /// The message's last part, which says who loses the data, and where to keep it instead.
+    /// </param>
     /// <returns>The mistake; null if there is none.</returns>
     public static string? FindIn(ReplayedCode code, IEnumerable<MethodBase> handlers, string cure)
     {
@@ -31,7 +33,8 @@ internal static class ChangedFields
                 + "[AllowNonDeterministic].";
     }
 
-    // The methods of an immutable collection return another collection. An injected one outlives the object.
+    // An immutable collection does not count, because its methods return a new collection. Neither does an
+    // injected one, which outlives the object.
     private static bool AddsTo(MethodBase method, FieldInfo field) =>
         MethodBodies.UsesOf(method).Exists(use => use.Member is MethodInfo called
             && Adders.Contains(called.Name) && called.DeclaringType!.IsOfDotNet()
@@ -40,7 +43,8 @@ internal static class ChangedFields
         && MethodBodies.SourcesOf(field, field.DeclaringType!)
             .Exists(source => source is ConstructorInfo && TypeOf(source).IsAssignableTo(field.FieldType));
 
-    // The code does not show the receiver of a call. It is the field if the method has no other such object.
+    // The IL does not name the receiver of a call. It must be the field if the method uses no other object of
+    // that type.
     private static bool IsOnlySource(FieldInfo field, Type collection, MethodBase method)
     {
         var sources = MethodBodies.UsesOf(method).Select(use => use.Member)

@@ -10,7 +10,9 @@ internal readonly struct InvariantScope(CultureInfo formats, CultureInfo texts) 
 {
     public static InvariantScope Enter() => Enter(CultureInfo.InvariantCulture);
 
-    /// <summary>Leaves the invariant culture for code that must read as its writer has written.</summary>
+    /// <summary>
+    /// Switches to another culture, for code that must read data in the culture in which it was written.
+    /// </summary>
     public static InvariantScope Enter(CultureInfo culture)
     {
         var scope = new InvariantScope(CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
@@ -20,7 +22,7 @@ internal readonly struct InvariantScope(CultureInfo formats, CultureInfo texts) 
 
     public void Dispose() => Set(formats, texts);
 
-    // Each change allocates an execution context.
+    // Skips needless changes, because each one allocates an execution context.
     private static void Set(CultureInfo formats, CultureInfo texts)
     {
         if (!ReferenceEquals(CultureInfo.CurrentCulture, formats)) CultureInfo.CurrentCulture = formats;

@@ -5,11 +5,13 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Follows a new object through one method, to learn which of its fields every path sets again. In
+/// Follows a new object through one method, to learn which of its fields are overwritten on every path. In
 /// <c>new Row { Id = id }</c>, the initializer of <c>Id</c> may call <c>Guid.NewGuid</c> without any effect.
 /// </summary>
 /// <param name="body">The method's instructions.</param>
-/// <param name="start">Creates the object. For a constructor's own object, it is any other one.</param>
+/// <param name="start">
+/// The instruction that creates the object. Any other instruction means the constructor's own object.
+/// </param>
 internal sealed class LaterStores(List<Instruction> body, Instruction start)
 {
     private const int VariablesMax = 32;
@@ -56,6 +58,7 @@ internal sealed class LaterStores(List<Instruction> body, Instruction start)
         return step.Next.Select(offset => new Place(offset, stack, variables));
     }
 
-    // A set bit is a place that holds the object. The lowest bit of the stack is its top.
+    // Each set bit marks a stack slot or variable that holds the object. The lowest bit of Stack is the top
+    // of the stack.
     private readonly record struct Place(int Offset, ulong Stack, ulong Variables);
 }

@@ -10,8 +10,9 @@ namespace RaftAkka.Typed;
 internal readonly record struct CodeUse(MethodBase User, MemberInfo Used, bool IsStore);
 
 /// <summary>
-/// Follows the calls of a class whose code a replay runs again. A finding stops the start, so it stays within
-/// the application's assemblies, enters no logger, and guesses no implementation of an interface.
+/// Follows the calls of a class whose code a replay runs again. A finding fails the start, so the search is
+/// conservative: it stays within the application's assemblies, enters no logger, and guesses no
+/// implementation of an interface.
 /// </summary>
 /// <param name="owner">The aggregate, the state machine or the view's handler.</param>
 /// <param name="application">Further assemblies, besides its projects and those of the owner.</param>
@@ -38,9 +39,11 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
             ? moved.StateMachineType.GetMethod(nameof(IAsyncStateMachine.MoveNext), Types.Own)
             : method;
 
-    /// <summary>Says which clock or random number some methods reach; null if they reach none.</summary>
+    /// <summary>
+    /// Describes the clock or random source that some methods reach; null if they reach none.
+    /// </summary>
     /// <param name="roots">The methods.</param>
-    /// <param name="cure">Says where to take the value from.</param>
+    /// <param name="cure">The advice on where to take the value from instead.</param>
     public string? FindVaryingValue(IEnumerable<MethodBase> roots, string cure) => UsesFrom(roots)
         .Where(use => VaryingValues.IsSource(use.Used) && !IsExempt(use.Used))
         .Select(use => $"{owner.Display()} is not deterministic: {Describe(use.User)} uses "
@@ -50,8 +53,9 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         .FirstOrDefault();
 
     /// <summary>
-    /// For code that runs in an <see cref="InvariantScope"/>. It would read "1,5" as 15 without an error, and
-    /// the rest of a process with a decimal comma writes such text. Null if it parses no such text.
+    /// Finds parsing without a culture in code that runs in an <see cref="InvariantScope"/>. Such code would
+    /// silently read "1,5" as 15, and the rest of a process with a decimal comma writes such text. Returns
+    /// null if there is none.
     /// </summary>
     public string? FindMisreadText(IEnumerable<MethodBase> roots) => UsesFrom(roots)
         .Where(use => VaryingValues.MisreadsCurrentCulture(use.Used))
@@ -72,7 +76,7 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         ? MemberFinder.NameOf(field) == property.Name
         : property.GetAccessors(nonPublic: true).Any(member.HasSameMetadataDefinitionAs);
 
-    // The time in an exception or in a log line reaches no state.
+    // A time that only goes into an exception or a log line never reaches a state.
     private static bool OnlyReports(Type type) =>
         type.IsAssignableTo(typeof(Exception)) || TelemetryFlow.IsLogger(type);
 
@@ -117,7 +121,8 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
         where !IsExempt(method) && !OnlyReports(method.DeclaringType!)
         select (MethodBase)method.DeclaringType!.Definition().GetMemberWithSameMetadataDefinitionAs(method);
 
-    // Only the owner's class is known. An override that calls its own slot calls its base.
+    // Only calls on the owner can be resolved to an override. An override that calls its own virtual method
+    // is calling the base.
     private MethodBase OverrideOf(MethodBase called, MethodBase? caller)
     {
         if (called is not MethodInfo { IsVirtual: true } method) return called;
@@ -132,7 +137,8 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
     private IEnumerable<CodeUse> UsesOf(MethodBase method) => UsesOf(method, static _ => false, depth: 0);
 
     // Constructors count as a part of their caller, which may overwrite what they store. A statement ends
-    // with its store, so this reads backwards, and skips those whose member is overwritten or exempt.
+    // with its store, so this reads the IL backwards, and skips statements whose member is overwritten or
+    // exempt.
     private IEnumerable<CodeUse> UsesOf(MethodBase method, Func<FieldInfo, bool> isSetByCaller, int depth)
     {
         var (body, isSkipped) = (InstructionsOf(method), false);

@@ -13,14 +13,14 @@ namespace RaftAkka.Typed;
 /// metrics and traces get it. It escapes if it is returned, is stored in an object, or decides a branch.
 /// </summary>
 /// <param name="body">The method's instructions.</param>
-/// <param name="read">Returns those of a helper.</param>
+/// <param name="read">Returns the instructions of a helper.</param>
 /// <param name="depth">The number of calls that have passed the value on.</param>
 internal sealed class TelemetryFlow(
     List<Instruction> body, Func<MethodBase, List<Instruction>> read, int depth = 0)
 {
     private const int DepthMax = 3;
 
-    // The methods of these types put an argument only into their result.
+    // The methods of these types have no side effects: an argument only affects their result.
     [SuppressMessage("ApiDesign", "RS0030", Justification = "It only names the clocks, and reads none.")]
     private static readonly Type[] Calculators =
     [
@@ -105,6 +105,6 @@ internal sealed class TelemetryFlow(
         bool IsReceiver() => above == called.GetParameters().Length;
     }
 
-    // The value is on the stack before an instruction, below a number of others.
+    // The value's position on the stack before an instruction, with the number of values above it.
     private readonly record struct Place(int Offset, int Above);
 }

@@ -5,10 +5,10 @@ namespace RaftAkka.Client.Connections;
 
 /// <summary>
 /// A follower that may witness the client's reads. After a failure, the client asks it again only once it has
-/// accepted a new connection, so no read waits for a server that is down or out of reach.
+/// accepted a new connection, so no read waits for a server that is down or unreachable.
 /// </summary>
 /// <param name="context">The objects that the client's parts share.</param>
-/// <param name="member">The follower, at the address that the leader has named.</param>
+/// <param name="member">The follower, at the address that the leader has reported.</param>
 internal sealed class Witness(ClientContext context, MemberAddress member)
 {
     private const int DoublingsMax = 5;
@@ -37,11 +37,11 @@ internal sealed class Witness(ClientContext context, MemberAddress member)
         context.Connect(member.Address);
     }
 
-    /// <summary>Takes a server's connection, if this object has asked for it.</summary>
+    /// <summary>Accepts a server's connection, if this object has requested it.</summary>
     public void Accept(Connection server)
     {
-        // A copy of the follower's directory has the same id and disk, and may never hear of a later term.
-        // Only its address differs, which servers check, too.
+        // A copy of the follower's directory has the same id and disk, and may never learn of a later term.
+        // Only its address differs, so check that, as servers do.
         if (!_isConnecting || server.Server != member.Server
             || !server.SupportsWitnesses || !server.MayBeAt(member.Address)) return;
 

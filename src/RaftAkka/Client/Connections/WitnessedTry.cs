@@ -5,8 +5,10 @@ using RaftAkka.Protocol.Rules;
 
 namespace RaftAkka.Client.Connections;
 
-/// <summary>A try of queries for which the client has asked witnesses, with their replies so far.</summary>
-/// <param name="number">The number of the try.</param>
+/// <summary>
+/// One attempt of a batch of queries for which the client has asked witnesses, with their replies so far.
+/// </summary>
+/// <param name="number">The number of the attempt.</param>
 /// <param name="asked">The witnesses.</param>
 /// <param name="sent">When they were asked.</param>
 internal sealed class WitnessedTry(long number, Connection[] asked, TimeSpan sent)

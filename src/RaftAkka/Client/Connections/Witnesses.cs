@@ -5,16 +5,20 @@ using RaftAkka.Protocol.Messages.Clients;
 namespace RaftAkka.Client.Connections;
 
 /// <summary>
-/// Chooses the followers that witness a read, so that the leader needs no round. Once a second, and after a
-/// failure, a read is a race among all of them. The other reads only go to its winners.
+/// Chooses the followers that witness a read, so that the leader needs no heartbeat round. Once a second, and
+/// after a failure, a read asks all followers, to find the fastest. The other reads only ask those.
 /// </summary>
 /// <remarks>This decides who is asked, never which replies suffice.</remarks>
 internal sealed class Witnesses(ClientContext context)
 {
-    /// <summary>How long a witness may be later than the leader, and than its own usual time.</summary>
+    /// <summary>
+    /// How much longer the client waits for a witness, after both the leader's answer and the usual round
+    /// trip.
+    /// </summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(5);
 
-    // Of the latest confirmed reads. The least counts, so that one slow reply lengthens no wait.
+    // The round trips of the latest confirmed reads. The minimum is used, so that one slow reply lengthens no
+    // wait.
     private readonly TimeSpan[] _roundTrips = new TimeSpan[8];
     private Witness[] _followers = [];
     private Connection[] _winners = [];
@@ -39,7 +43,8 @@ internal sealed class Witnesses(ClientContext context)
     /// <summary>Takes the voters from a view that the leader itself has sent.</summary>
     public void OnLeaderView(ClusterView view)
     {
-        // The round of a leader in this process takes two hops, too, and serves all clients at once.
+        // A leader in this process needs no witnesses: its heartbeat round also takes two hops, and serves
+        // all clients at once.
         if (Leader is not { SupportsWitnesses: true, IsLocal: false } leader) return;
 
         Witness[] followers =
@@ -62,7 +67,7 @@ internal sealed class Witnesses(ClientContext context)
     /// <summary>Call when a server refuses the client, or has ended its session.</summary>
     public void OnRefused(IActorRef from) => Drop(follower => follower.Connection!.Session.Equals(from));
 
-    /// <summary>Asks witnesses for a try. Call only after all of its reads have begun.</summary>
+    /// <summary>Asks witnesses for an attempt. Call only after all of its reads have begun.</summary>
     /// <returns>Null if there are not enough witnesses, so that the leader has to run a round.</returns>
     public WitnessedTry? Ask(long number)
     {
@@ -89,7 +94,9 @@ internal sealed class Witnesses(ClientContext context)
             if (follower.Connection?.Session.Equals(from) == true) follower.OnReplied(isInTime);
     }
 
-    /// <summary>When to give up the witnesses of a try whose answer is complete now.</summary>
+    /// <summary>
+    /// When to stop waiting for the witnesses of an attempt whose answer has just been completed.
+    /// </summary>
     public TimeSpan DeadlineOf(WitnessedTry attempt)
     {
         var usual = attempt.Sent + (2 * _roundTrips.Min());
@@ -112,7 +119,8 @@ internal sealed class Witnesses(ClientContext context)
             attempt.Asked.Contains(follower.Connection) && !attempt.Counts(follower.Connection!, quorum));
         _winners = [];
 
-        // The voters may have changed, so that all who reply are still too few.
+        // Even all followers were not enough, perhaps because the voters have changed. So use no witnesses
+        // for a while.
         if (attempt.IsRace) _pausedUntil = context.Now + context.Settings.WitnessInterval;
     }
 

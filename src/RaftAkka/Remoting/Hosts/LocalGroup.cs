@@ -27,7 +27,7 @@ internal sealed class LocalGroup
     /// <summary>The server's latest state machine; null before the first.</summary>
     public IStateMachine? Machine { get; set; }
 
-    /// <summary>What its machine demands of clients; null for nothing.</summary>
+    /// <summary>The access rules that its state machine imposes on clients; null if there are none.</summary>
     public IGuardedMachine? Guard { get; set; }
 
     /// <summary>Whether the server is stopped while its host runs. Messages for it are lost.</summary>
@@ -45,10 +45,10 @@ internal sealed class LocalGroup
     /// <summary>What that endpoint adds to the problems in the server's status; null for nothing.</summary>
     public string? EndpointWarning { get; set; }
 
-    /// <summary>Tells what a journal's automatic purge adds to those problems.</summary>
+    /// <summary>Returns the problems that a journal's automatic purge adds to the server's status.</summary>
     public Func<IEnumerable<Problem>> PurgeProblems { get; set; } = () => [];
 
-    /// <summary>The key policy that the machine brings; null for none.</summary>
+    /// <summary>The key policy that the machine provides; null for none.</summary>
     public IKeyPolicy? Policy() => Guard?.Policy;
 
     /// <summary>Whether the actor system at an address runs a member.</summary>

@@ -25,7 +25,7 @@ internal readonly record struct ControlFrame(AkkaCommand Command, Address? Origi
     private const int CommandField = 2;
     private const int TagShift = 3;
 
-    /// <summary>Adds the promise of <see cref="IsLasting"/> to a handshake.</summary>
+    /// <summary>Adds the <see cref="IsLasting"/> flag to a handshake.</summary>
     public static ByteString AsLasting(ByteString handshake) =>
         ByteString.CopyFrom([.. handshake.Span, LastingField << TagShift, 1]);
 

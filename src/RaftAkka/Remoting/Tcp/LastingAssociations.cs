@@ -14,7 +14,7 @@ namespace RaftAkka.Tcp;
 /// Both ends number their system messages. Akka.Remote keeps these numbers and the unconfirmed messages if an
 /// open connection breaks. But it drops them if a dial or a handshake fails, or if DotNetty reports a reset.
 /// The other end does not learn of that, so it discards new messages as duplicates, and then quarantines a
-/// healthy peer. This adapter shows Akka each such fault as an open connection that breaks.
+/// healthy peer. This adapter presents each such fault to Akka as an open connection that breaks.
 /// </para>
 /// <para>
 /// If the peer forgets its numbers after a fault, this end must forget them, too. So each handshake says that
@@ -62,8 +62,8 @@ internal sealed class LastingAssociations : Transport
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        // Akka keeps a connection that arrives during this dial. Even if that one has closed by then, Akka
-        // later reads it in place of this one.
+        // Akka stashes an inbound connection that arrives during this dial. Even if it has closed by then,
+        // Akka later reads from it instead of the dialed one.
         var dial = _handoffs.Add(remoteAddress, isIncoming: false);
         try
         {
@@ -81,7 +81,7 @@ internal sealed class LastingAssociations : Transport
 
     private static Address AsAkkas(Address address) => address.WithProtocol($"akka.{address.Protocol}");
 
-    // Akka no longer sees the cause, so it cannot report it.
+    // The adapter hides the failed dial from Akka, so it has to report the cause itself.
     private void OnDialFailed(Address peer, Exception cause, bool isFirst)
     {
         System.EventStream.Publish(new AssociationErrorEvent(

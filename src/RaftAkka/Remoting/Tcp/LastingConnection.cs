@@ -6,7 +6,7 @@ namespace RaftAkka.Tcp;
 
 /// <summary>
 /// A connection of <see cref="LastingAssociations"/>. It passes all frames on, and learns from their commands
-/// whether the peer lasts.
+/// whether the peer also uses this adapter.
 /// </summary>
 internal sealed class LastingConnection : AssociationHandle, IHandleEventListener
 {
@@ -17,7 +17,8 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
     private volatile IHandleEventListener? _akka;
     private volatile ReadHandoffs.Link? _link;
 
-    // Only the thread that reads sets these. Akka writes its commands after it has got the handshake.
+    // Only the thread that reads sets these fields. Akka writes its commands after it has received the
+    // handshake.
     private ControlFrame _handshake;
     private bool _hasMessages;
 
@@ -94,10 +95,10 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
         _handshake = read;
         if (_inner is not ResumedConnection) _peers.OnHandshake(Peer, frame.Payload);
 
-        // Ends that remember each other both dial after a fault, so each has two connections.
+        // If both ends use the adapter, both dial after a fault, so each has two connections.
         if (read.IsLasting) _link ??= _handoffs.Add(Peer, isIncoming: true);
 
-        // A break before the handshake would be a failed dial.
+        // Deliver the handshake first, because Akka would treat an earlier break as a failed dial.
         _akka!.Notify(frame);
         if (read.IsLasting) _handoffs.Attach(_link!, Break);
     }

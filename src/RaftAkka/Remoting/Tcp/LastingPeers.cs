@@ -29,7 +29,7 @@ internal sealed class LastingPeers(TimeSpan outageMax, Func<TimeSpan> clock)
             foreach (var (address, known) in _peers)
                 if (IsOverdue(known)) _peers.Remove(address);
 
-            // The frame may be a part of a large buffer.
+            // Copy the frame, because it may be a slice of a large buffer.
             if (read.IsLasting) _peers[KeyOf(peer)] = new Peer(ByteString.CopyFrom(handshake.Span), read.Uid);
             else _peers.Remove(KeyOf(peer));
         }

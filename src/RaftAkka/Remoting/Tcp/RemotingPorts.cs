@@ -27,7 +27,7 @@ internal static class RemotingPorts
 
     /// <summary>
     /// The ports that serve callers without credentials. A transport that is neither Akka's nor ours may have
-    /// TLS, so it does not count.
+    /// TLS, so it is left out.
     /// </summary>
     public static IEnumerable<OpenPort> OpenIn(ActorSystem system)
     {

@@ -5,7 +5,7 @@ using Google.Protobuf;
 namespace RaftAkka.Tcp;
 
 /// <summary>
-/// An outgoing connection to a known peer, which Akka takes for open before it is. It answers Akka's
+/// An outgoing connection to a known peer, which Akka sees as open before it really is. It answers Akka's
 /// handshake with the peer's last one, and refuses all frames until the same incarnation has answered the
 /// real dial. Akka keeps refused messages, and offers them again. Thread-safe.
 /// </summary>
@@ -43,7 +43,7 @@ internal sealed class ResumedConnection(
         }
 
         // If Akka stops a writer during its handshake, it never closes that connection, and the peer would
-        // read no other. A message proves that a writer owns this one.
+        // read no other. So dial only at the first message, which proves that a writer owns this connection.
         if (ControlFrame.IsMessage(payload) && TryChange(State.AwaitingMessage, State.Dialing))
             _ = DialAsync();
         return false;
@@ -92,7 +92,8 @@ internal sealed class ResumedConnection(
             return;
         }
 
-        // Akka's messages and numbers are not meant for a new incarnation. The next dial names that one.
+        // Akka's messages and numbers are not meant for a new incarnation. Remember its handshake for the
+        // next dial.
         peers.OnHandshake(RemoteAddress, frame);
         if (read.Uid == ControlFrame.Read(knownHandshake).Uid) TryChange(State.Dialing, State.Open);
         else TryBreak();

@@ -71,7 +71,9 @@ internal sealed class WatchedChannel : ByteChannel
         _watch.Close();
     }
 
-    /// <returns>Whether it waits. Another thread may then already run the callback.</returns>
+    /// <returns>
+    /// Whether it has begun to wait. Another thread may then already be running the callback.
+    /// </returns>
     private bool ReceiveOrWait()
     {
         _receivedBytes = _watch.Receive(_into, out _receiveError);
@@ -81,7 +83,7 @@ internal sealed class WatchedChannel : ByteChannel
         return true;
     }
 
-    /// <returns>The same.</returns>
+    /// <returns>Whether it has begun to wait.</returns>
     private bool SendOrWait()
     {
         _sendError = _watch.Send(ref _unsent);

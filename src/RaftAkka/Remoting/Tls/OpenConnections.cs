@@ -5,17 +5,19 @@ using RaftAkka.Dispatch;
 
 namespace RaftAkka.Tls;
 
-/// <summary>A connection whose other side has shown a certificate.</summary>
+/// <summary>A connection whose other side has presented a certificate.</summary>
 /// <param name="Peer">That certificate.</param>
 /// <param name="IsOpen">Whether the connection is still open.</param>
-/// <param name="Close">Closes it, and logs the reason that it gets.</param>
-/// <param name="CallsApplication">Whether it has come in at a port with the application's actors.</param>
+/// <param name="Close">Closes the connection, and logs the given reason.</param>
+/// <param name="CallsApplication">
+/// Whether it was accepted at a port that serves the application's actors.
+/// </param>
 internal sealed record OpenConnection(
     PeerCertificate Peer, Func<bool> IsOpen, Action<string> Close, bool CallsApplication = false);
 
 /// <summary>
-/// The connections of an actor system and its endpoints that rest on a certificate. Closes those whose
-/// certificate loses its trust. Thread-safe.
+/// The connections of an actor system and its endpoints that were authenticated with a certificate. Closes
+/// those whose certificate is no longer trusted. Thread-safe.
 /// </summary>
 internal sealed class OpenConnections(IScheduler scheduler, ILoggingAdapter log)
 {

@@ -5,7 +5,7 @@ namespace RaftAkka.Tls;
 /// <summary>The other side's certificate on one connection, with the CAs by which it was accepted.</summary>
 /// <param name="chain">The chain of the handshake.</param>
 /// <param name="acceptedBy">The credentials of the handshake.</param>
-/// <param name="store">Their successors.</param>
+/// <param name="store">Provides the reloaded credentials.</param>
 internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy, TlsCredentialStore store)
 {
     // Copies, because the handshake disposes of its certificates.
@@ -13,7 +13,7 @@ internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy
     private TlsCredentials _acceptedBy = acceptedBy;
     private TlsCredentials? _distrustedBy;
 
-    /// <summary>How messages call the certificate of the other side.</summary>
+    /// <summary>Describes the other side's certificate for messages.</summary>
     public static string Describe(X509Certificate2 certificate) =>
         $"its certificate ({certificate.Subject}, serial number {certificate.SerialNumber})";
 
@@ -32,8 +32,9 @@ internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy
     }
 
     /// <summary>
-    /// Why changed files end the connection; null if it may stay. No date counts, because a renewal on the
-    /// other side does not reach an open connection. Call it at an interval, on one thread at a time.
+    /// Why the reloaded files require closing the connection; null if it may stay open. Expiry dates are
+    /// ignored, because a renewal on the other side does not reach an open connection. Call it at an
+    /// interval, on one thread at a time.
     /// </summary>
     public string? Recheck() => store.Current is var current && current == _acceptedBy
         ? null
@@ -48,7 +49,7 @@ internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy
             return null;
         }
 
-        // A file that is being written can end between two CAs, so two checks in a row must find the same.
+        // A file that is being written may be cut off between two CAs, so two consecutive checks must agree.
         var isLasting = current == _distrustedBy && store.IsUpToDate;
         _distrustedBy = current;
         return isLasting ? $"the CA of {Describe(path[0])} is no longer in raft.tls.authorities" : null;

@@ -6,15 +6,15 @@ using RaftAkka.Access;
 namespace RaftAkka.Tls;
 
 /// <summary>
-/// A caller at Akka.Remote's port can do all that the application can. So that port refuses a certificate
-/// that would gain rights there which Raft's port denies it. Thread-safe.
+/// A caller at Akka.Remote's port can do everything that the application can. So that port refuses a
+/// certificate that would gain rights there which Raft's port denies it. Thread-safe.
 /// </summary>
 /// <param name="ofRaft">The settings of Raft's port, with certificates and rules.</param>
 /// <param name="ofPort">The rules in the section of Akka.Remote's port.</param>
 /// <param name="clock">The clock for reloads.</param>
 internal sealed class RemotingAdmission(TlsSettings ofRaft, AccessRules ofPort, ITimeProvider clock)
 {
-    // Raft's transport logs what happens to these files.
+    // These stores log nothing, because Raft's transport already logs what happens to the same files.
     private readonly TlsCredentialStore[] _stores =
     [
         .. new[] { ofRaft, ofRaft.ForClients() }.Distinct()

@@ -37,7 +37,7 @@ internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
         if (path.Skip(path.Count > 1 ? 1 : 0).Any(ca => listed.Any(one => NameAndKey(one) == NameAndKey(ca))))
             return true;
 
-        // The list may now have the root in place of an intermediate CA.
+        // The list may now have the root instead of an intermediate CA.
         return listed.Any(ca => ca.Subject == path[^1].Issuer && HasSigned(ca, path[^1]));
 
         static (string, string) NameAndKey(X509Certificate2 ca) => (ca.Subject, ca.GetPublicKeyString());

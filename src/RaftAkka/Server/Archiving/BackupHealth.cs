@@ -84,7 +84,9 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         }
     }
 
-    /// <summary>The <see cref="Age"/> for alerts. Backups beside the data count as none.</summary>
+    /// <summary>
+    /// The <see cref="Age"/> for alerts. Backups on the same disk as the data do not count.
+    /// </summary>
     public TimeSpan SafeAge => _failures.ContainsKey(BackupJob.Disk) && Uptime > Age ? Uptime : Age;
 
     /// <summary>The age of the last verified full backup, or else the server's uptime.</summary>

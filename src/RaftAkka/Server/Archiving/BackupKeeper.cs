@@ -18,7 +18,7 @@ namespace RaftAkka.Server.Archiving;
 internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders)
     : UntypedActor
 {
-    // About 10 MiB/s at most, so that the check of an older backup leaves the network to the clients.
+    // Limits the check of an older backup to about 10 MiB/s, so that it leaves the network to the clients.
     private static readonly TimeSpan CheckPause = TimeSpan.FromMilliseconds(100);
 
     private readonly OlderBackupCheck _check = new(context);
@@ -225,7 +225,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         ListNow();
     }
 
-    // The backups go on, because they still undo a wrong command.
+    // Backups to the same disk continue, because they can still undo a wrong command.
     private void CheckDisk()
     {
         var (folder, data) = (context.Target.Location, context.Settings.DataDirectory);

@@ -6,8 +6,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>
-/// Reads an older full backup and the log up to the next one, to find damage before a restore does. It takes
-/// the one in the middle, so each backup is read once more, halfway through its retention.
+/// Reads an older full backup and the log up to the next one, to find damage before a restore does. It picks
+/// the middle backup, so each backup is read once more, halfway through its retention.
 /// </summary>
 internal sealed class OlderBackupCheck(ArchivingContext context) : IDisposable
 {

@@ -6,7 +6,9 @@ using RaftAkka.Server.Roles;
 
 namespace RaftAkka.Server.Handlers;
 
-/// <summary>Answers candidates, and tells the term to clients and to deposed leaders (§5.1, §5.2).</summary>
+/// <summary>
+/// Answers candidates, and reports the term to clients and to deposed leaders (§5.1, §5.2).
+/// </summary>
 internal sealed class ElectionHandler(RoleContext context) : IMessageHandler
 {
     public bool TryHandle(object message, Role role)
@@ -35,8 +37,9 @@ internal sealed class ElectionHandler(RoleContext context) : IMessageHandler
         }
     }
 
-    // A refused server hears of no later term. A leader follows nobody: after a forced recovery, it may even
-    // lead the same term as the server that the client reads from.
+    // These two report term 0, which confirms nothing. A refused server learns of no later term. And a leader
+    // follows nobody: after a forced recovery, it may even lead the same term as the server that the client
+    // reads from.
     private Term WitnessedTerm(Role role) =>
         context.Identity.IsRefused || role.Name == ServerRole.Leader ? Term.Zero : context.Server.State.Term;
 }

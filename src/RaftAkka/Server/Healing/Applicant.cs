@@ -107,7 +107,7 @@ internal sealed class Applicant
             _oldData = null;
         }
 
-        // The servers of a list usually found their cluster at once.
+        // The servers of a list usually bootstrap their cluster at once.
         var awaitsFounders = !Discovers && Damage is null && !_wasRefused && _oldData is null
             && Starter.Log != OwnLog.Restored
             && _server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax;
@@ -249,7 +249,8 @@ internal sealed class Applicant
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
         if (Step() is not var (step, text)) return;
 
-        // Every first start with a permit has these steps. If they last, a copy or a volume is missing.
+        // Every first start with a permit goes through these steps. If they take long, a copy or a volume is
+        // missing.
         if (step == HealingStep.Searching && Starter.Founding.News == ClusterNews.None
             && Starter.BackupStep is null && _server.Now - _begunAt < FirstStartTime && Starter.HasPermit)
             _server.Events.AwaitsFirstStart(text);

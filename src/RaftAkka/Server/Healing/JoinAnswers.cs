@@ -52,8 +52,8 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
     }
 
     /// <summary>
-    /// Sends the other founders the answer that their next question would get, seconds later. They only vote
-    /// once they have its list.
+    /// Pushes the member list to the other bootstrapping servers, which would otherwise only get it with
+    /// their next question, seconds later. They only vote once they have it.
     /// </summary>
     public void InviteFounders()
     {

@@ -76,7 +76,7 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, Lev
         return false;
     }
 
-    // The client sends the batch's other commands again.
+    // The client resends the batch's other commands.
     private void RefuseAbove(byte level, Propose propose, IActorRef sender, string facts)
     {
         CommandBatch.TryDecode(propose.Payload, out var batch);
@@ -93,8 +93,8 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, Lev
     private PeerProgress? Lowest() => followers.All.ToArray().Where(follower => !follower.IsBeingRemoved)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
-    // Every supported release has the journal's lowest level, so a silent member holds up only later ones.
-    // If it is older after all, it suspends at the command, and applies it after its upgrade.
+    // Every supported release supports the journal's minimum level, so a silent member only blocks higher
+    // levels. If it turns out to be older, it suspends at the command, and applies it after its upgrade.
     private byte LevelOf(PeerProgress follower) => follower.Report?.FeatureLevel
         ?? Math.Max(KnownLevelOf(follower), Journal?.FeatureLevelMin ?? 0);
 

@@ -6,8 +6,8 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Whether a follower gets a checkpoint as its files. The first chunk is the offer. A follower that runs
-/// another engine, or that found the files damaged, answers as it would for keys, and then gets keys for the
-/// rest of the term.
+/// another engine, or that found the files damaged, declines by answering as it would for a stream of keys.
+/// It then gets the snapshot as keys for the rest of the term.
 /// </summary>
 internal sealed class FileOffer
 {

@@ -15,16 +15,17 @@ internal sealed class LevelAdoption(ServerContext server, Followers followers, A
 {
     private readonly TimeSpan _ledSince = server.Now;
 
-    // Whether the journal was empty when this leader began. The leader has then heard all its writers, so
-    // it waits for no silent member or client. Null while the state lags. A log's first entry is no command.
+    // Whether the journal was empty when this leader was elected. If so, the leader has heard from every
+    // writer, so it waits for no silent member or client. Null while the state lags. A log's first entry is
+    // never a command.
     private bool? _wasEmpty = server.State.Log.Last.Index.Value <= 1 ? true : null;
 
     /// <summary>Whether the state lacks entries of earlier terms, which may adopt the level.</summary>
     public bool IsStateBehind =>
         !ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term);
 
-    // An idle client talks to its leader every 5 s. After an election, it needs about as long again to notice
-    // the change and to find this server.
+    // How long a new leader waits to hear from old clients. An idle client contacts its leader every 5 s.
+    // After an election, it needs about as long again to notice the change and to find this server.
     private TimeSpan ListeningTime => server.Settings.ClientIdleTimeout / 2;
 
     /// <summary>Call with each heartbeat, and before a command enters the log.</summary>
@@ -45,7 +46,9 @@ internal sealed class LevelAdoption(ServerContext server, Followers followers, A
         return new LevelStatus(level, isAdopted, isAdopted ? "" : ObstacleTo(level, oldClient) ?? "");
     }
 
-    /// <summary>Says who holds up the adoption of a level, and what to do; null if nobody does.</summary>
+    /// <summary>
+    /// Describes what blocks the adoption of a level, and what to do; null if nothing does.
+    /// </summary>
     /// <param name="level">A level that the oldest supported release lacks.</param>
     /// <param name="oldClient">As <see cref="AskStatus.OldClient"/>.</param>
     public string? ObstacleTo(byte level, string? oldClient)
@@ -61,7 +64,7 @@ internal sealed class LevelAdoption(ServerContext server, Followers followers, A
             return $"a client at {oldClient} runs an earlier release. Upgrade that program, or stop it";
         if (_wasEmpty == true) return null;
 
-        // An earlier leader may have heard the silent member.
+        // An earlier leader may have heard from the silent member.
         var silent = Array.Find(members, member => LevelOf(member) is null);
         if (silent is not null && server.View.SharedLevel < level)
             return $"{silent.Peer} does not answer, so its level is unknown. Start it with this version, or "

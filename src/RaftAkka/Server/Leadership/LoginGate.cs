@@ -9,12 +9,14 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// A session asks the machine whether its data needs a password. But a new leader, as after a restart, may
-/// not have applied the entry that says so. Until it has applied all earlier terms, the clients that a
-/// password would keep out must try again.
+/// not have applied the entry that turns passwords on. Until it has applied all entries of earlier terms, the
+/// clients that a password would keep out must try again.
 /// </summary>
 internal sealed class LoginGate(ServerContext server, Applier applier)
 {
-    /// <returns>Whether the proposal may enter the log. Otherwise its sender has a refusal.</returns>
+    /// <returns>
+    /// Whether the proposal may enter the log. Otherwise its sender has been sent a refusal.
+    /// </returns>
     public bool Admits(Propose propose, IActorRef sender)
     {
         if (!propose.IsGuarded || IsKnownToBeOpen()) return true;
@@ -24,7 +26,7 @@ internal sealed class LoginGate(ServerContext server, Applier applier)
         return false;
     }
 
-    // The machine may have applied that entry since the session has asked.
+    // Check again, because the machine may have applied that entry since the session asked.
     private bool IsKnownToBeOpen() =>
         ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term)
         && server.Parts.Features?.Value.Guard is not { RequiresLogin: true };

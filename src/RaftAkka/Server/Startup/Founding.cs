@@ -12,8 +12,8 @@ namespace RaftAkka.Server.Startup;
 /// <summary>
 /// <c>raftakka init</c>: gives servers that find each other the list for their <see cref="Bootstrap"/>. The
 /// server that the operator asks makes the list once all others have answered as empty, and they take it from
-/// its answers. Servers with <c>raft.members</c> have their list, and only lack the order to use it. Both
-/// lapse soon, so that servers that lose their disks later never find them.
+/// its answers. Servers with <c>raft.members</c> have their list, and only lack the order to use it. The list
+/// and the order expire soon, so that servers that later lose their disks cannot use them.
 /// </summary>
 internal sealed class Founding(ServerContext server, Members members, Survey survey)
 {

@@ -18,7 +18,7 @@ internal static class StartTexts
         "It has data without members, and raft.join = on, so it waits for a leader. If you have restored a "
         + "file with --cluster on all servers, stop them all, and start them once with raft.join = off.";
 
-    // The command of an application's operator covers both of its groups.
+    // For an application, one command initializes both of its groups.
     public static string InitCommandOf(RaftNodeSettings own) =>
         $"raftakka init --cluster {own.Cluster} --seed {own.OwnAddress}"
         + (own is { Founder: FounderKind.Servers, Group.Value: not "raft" } ? $" --group {own.Group}" : "");

@@ -63,7 +63,9 @@ internal sealed class Starter
     /// <summary>Whether the servers or their application may bootstrap without an operator.</summary>
     public bool HasPermit => _permit.IsValid(_server.CalendarTime);
 
-    /// <summary>Says that the server has kept its data, and ignores <c>backup.restore</c>; or null.</summary>
+    /// <summary>
+    /// A message that the server has kept its data and ignores <c>backup.restore</c>; otherwise null.
+    /// </summary>
     public string? IgnoredRestore { get; private set; }
 
     private string Target => _server.Settings.BackupTarget!;

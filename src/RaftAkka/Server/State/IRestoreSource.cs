@@ -19,8 +19,8 @@ internal interface IRestoreSource
     string? Progress { get; }
 
     /// <summary>
-    /// Whether the server has begun without data under the present <c>backup.restore</c>. Its data then comes
-    /// from that restore, or from the server that has run it.
+    /// Whether the server has started without data under the current <c>backup.restore</c>. Its data then
+    /// comes from that restore, or from the server that has run it.
     /// </summary>
     bool HasStartedEmpty { get; }
 

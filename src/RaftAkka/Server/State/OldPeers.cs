@@ -5,8 +5,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.State;
 
 /// <summary>
-/// Warns once of each peer whose messages prove a release before 0.8.0. Releases from 0.4.0 on send the same
-/// release level, so only a journal's feature level tells them apart.
+/// Logs one warning for each peer whose messages prove a release before 0.8.0. Releases from 0.4.0 on send
+/// the same release level, so only a journal's feature level tells them apart.
 /// </summary>
 internal sealed class OldPeers(ServerParts parts, ServerEvents events)
 {
