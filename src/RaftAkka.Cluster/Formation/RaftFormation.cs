@@ -156,7 +156,10 @@ public sealed class RaftFormation : IExtension
                 _log.Debug("A step of the formation has failed: {0}", e.Message);
             }
 
-            await changes.WaitAsync(IsMember ? MemberInterval : JoiningInterval).ConfigureAwait(false);
+            // A member's step shares the wake-up of the other ticks.
+            var pause =
+                IsMember ? TickTimer.UntilNext(MemberInterval, Environment.TickCount64) : JoiningInterval;
+            await changes.WaitAsync(pause).ConfigureAwait(false);
         }
 
         changes.Dispose();

@@ -16,9 +16,10 @@ internal sealed class LocalRecipients(
     ActorSystem system, Func<string, Action<Reminder>, ReminderDelivery> create,
     Action<StoredReminder> onClaimed)
 {
-    // Akka tells nobody that a region or an actor has started.
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    // Akka tells nobody that a region or an actor has started. Most regions do so in the first 10 s.
+    private const int QuickLooks = 40;
 
+    private readonly TickTimer _looks = new(TimeProvider.System);
     private readonly Lock _changing = new();
     private readonly Dictionary<string, Running> _deliveries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Func<Task<IActorRef?>>> _expected = new(StringComparer.Ordinal);
@@ -68,6 +69,7 @@ internal sealed class LocalRecipients(
     public void Expect(string name, Func<Task<IActorRef?>> find)
     {
         lock (_changing) _expected[name] = find;
+        _looks.Wake();
     }
 
     public void Expect(string name, ActorSelection path) => Expect(name, async () =>
@@ -79,9 +81,14 @@ internal sealed class LocalRecipients(
 
     public async Task RunAsync()
     {
-        using var timer = AlignedTimer.Every(LookInterval);
-        while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_isStopped)
+        for (var looks = 0L; ; looks++)
+        {
+            if (looks < QuickLooks) _looks.Wake();
+            await _looks.NextAsync().ConfigureAwait(false);
+            if (_isStopped) return;
+
             await LookAsync().ConfigureAwait(false);
+        }
     }
 
     public async Task DrainAsync(CancellationToken token)
@@ -127,6 +134,7 @@ internal sealed class LocalRecipients(
         }
 
         old?.Stop.Cancel();
+        added.Stop.Token.Register(_looks.Wake);   // The actor may get a successor.
         _ = actor.WatchAsync(added.Stop.Token).ContinueWith(_ => added.Stop.Cancel(), TaskScheduler.Default);
         if (!Inspection.IsRunning && !NodeRuntime.Of(system).IsClientOnly)
             _ = added.Delivery.RunAsync(added.Stop.Token);
@@ -150,6 +158,7 @@ internal sealed class LocalRecipients(
         lock (_changing)
             missing =
                 [.. _expected.Where(actor => _deliveries.GetValueOrDefault(actor.Key)?.IsStopped != false)];
+        if (missing is not []) _looks.Wake();
         foreach (var (name, find) in missing)
             if (await find().ConfigureAwait(false) is { } actor) Add(name, actor);
     }

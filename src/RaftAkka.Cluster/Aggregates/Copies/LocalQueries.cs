@@ -34,13 +34,15 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
         lock (table.Gate) isAdded = !_isClosed && rounds.TryUse() && TryAdd(id, query, out refusal);
         if (!isAdded) query.End(refusal);
         rounds.Start();
+        services.Instance.Ticks.Wake();
     }
 
-    /// <summary>Call it several times a second.</summary>
+    /// <summary>Call it at each of the instance's <see cref="InstanceServices.Ticks"/>.</summary>
     public void Tick()
     {
         lock (table.Gate)
         {
+            if (_busy.Count > 0 || rounds.IsOpen) services.Instance.Ticks.Wake();
             rounds.Tick();
             table.Sweep();
             foreach (var (_, loop) in _busy) loop.Tick();

@@ -71,13 +71,18 @@ internal sealed class AggregateShard(EngineServices services)
                 && _busy.GetValueOrDefault(message.Id)?.HasSender(prefix) != true;
     }
 
-    /// <summary>Call it several times a second.</summary>
+    /// <summary>Call it at each of the instance's <see cref="InstanceServices.Ticks"/>.</summary>
     /// <param name="isShortOfMemory">Whether to drop the older idle aggregates now.</param>
     public void Tick(bool isShortOfMemory)
     {
         lock (_gate)
         {
-            if (_busy.Count > 0) Loops.ForEach(loop => loop.Tick());
+            if (_busy.Count > 0)
+            {
+                services.Instance.Ticks.Wake();
+                Loops.ForEach(loop => loop.Tick());
+            }
+
             if (!isShortOfMemory && services.Scheduler.Now - _generationStart < Generation) return;
 
             if (_waiting.Count == 0) _waiting.TrimExcess();
@@ -158,6 +163,7 @@ internal sealed class AggregateShard(EngineServices services)
     {
         if (_busy.TryGetValue(id, out var busy)) return busy;
 
+        services.Instance.Ticks.Wake();
         if (!_young.Remove(id, out var cached)) _old.Remove(id, out cached);
         return _busy[id] = new Busy(this, new StateCache(id, cached, services), services);
     }

@@ -9,6 +9,7 @@ using RaftAkka.Cluster.Aggregates.Storing;
 using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Cluster.Reminders;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Telemetry;
@@ -25,6 +26,9 @@ internal sealed record InstanceServices(
     public RequestBudget Followers { get; } = new(RequestBudget.FollowersMax);
 
     public SoloGate Solos { get; } = new(Scheduler);
+
+    /// <summary>Paces the ticks of shards, copies and loads. Each load belongs to a busy id.</summary>
+    public TickTimer Ticks { get; } = new(Scheduler.Clock);
 
     /// <summary>Null without real threads.</summary>
     public FloodControl? Floods { get; init; }

@@ -26,8 +26,6 @@ namespace RaftAkka.Cluster.Aggregates.Sharding;
 internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IServiceProvider services)
     : IAggregateRecipients
 {
-    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
-
     private static readonly Config Defaults = ConfigurationFactory.FromResource(
         "RaftAkka.Cluster.Aggregates.reference.conf", typeof(AggregateHost).Assembly);
 
@@ -80,7 +78,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         _remote = instance.Types.Values.ToDictionary(
             type => type.Class, type => new RemoteRegion(system, new(type, instance), calls, replies));
         _regions.SetResult([]);
-        _ = TickAsync([], calls, heap, instance.Loads);
+        _ = TickAsync([], calls, heap, instance);
     }
 
     private void StartInstance(ExtendedActorSystem system)
@@ -106,7 +104,7 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             new PoolBacklog(TimeProvider.System, () => ThreadPool.CompletedWorkItemCount));
         _regions.SetResult(regions);
         stages.OnLoaded(services.GetService<IHostApplicationLifetime>());
-        _ = TickAsync([.. regions.Values], calls, heap, instance.Loads);
+        _ = TickAsync([.. regions.Values], calls, heap, instance);
     }
 
     private Dictionary<string, AkkaRegion> StartRegions(
@@ -129,15 +127,14 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
     }
 
     private static async Task TickAsync(
-        List<AggregateRegion> regions, CallTable calls, HeapWatch heap, LoadLimiter loads)
+        List<AggregateRegion> regions, CallTable calls, HeapWatch heap, InstanceServices instance)
     {
-        using var timer = AlignedTimer.Every(TickInterval);
         do
         {
             try
             {
                 heap.Check();
-                loads.Tick();
+                instance.Loads.Tick();
                 foreach (var shard in regions.SelectMany(region => region.Shards))
                     shard.Tick(isShortOfMemory: false);
                 regions.ForEach(region => region.Caller.Local?.Tick());
@@ -146,9 +143,12 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
             catch (OutOfMemoryException)
             {
                 // The next tick frees memory, so this loop must survive the exception.
+                instance.Ticks.Wake();
             }
+
+            await instance.Ticks.NextAsync().ConfigureAwait(false);
         }
-        while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !calls.IsClosed);
+        while (!calls.IsClosed);
 
         regions.ForEach(region => region.Caller.Local?.Close());
         regions.ForEach(region => region.Services.Metrics.StopObserving());

@@ -34,9 +34,11 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
 
     private AggregateType Type => services.Type;
 
-    /// <summary>Call it several times a second, from one thread at a time.</summary>
+    /// <summary>Call it at each of the instance's <see cref="InstanceServices.Ticks"/>.</summary>
     public void Tick()
     {
+        // Calls wait for the first check.
+        if (!First.IsCompleted) services.Instance.Ticks.Wake();
         if (!_running.IsCompleted) return;
 
         var members = _cluster.State.Members.Where(member => member.Status != MemberStatus.Down).ToList();

@@ -25,6 +25,9 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
 
     public bool Lags => _lags;
 
+    /// <summary>Whether a barrier runs, which can become late. Read it under the gate.</summary>
+    public bool IsOpen => _started is not null;
+
     /// <summary>
     /// Await it outside the gate. It continues on a work item of its own, and says whether a round has passed
     /// that began after the call.
@@ -61,7 +64,7 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
         startBarrier(round);
     }
 
-    /// <summary>Call it under the gate, several times a second.</summary>
+    /// <summary>Call it under the gate, several times a second while a barrier runs.</summary>
     public void Tick()
     {
         if (_started is not null && _started != _next && scheduler.Now - _lastBegin >= Timeout) Fail();
