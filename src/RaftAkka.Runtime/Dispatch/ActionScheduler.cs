@@ -12,9 +12,13 @@ internal abstract class ActionScheduler(Config config, ILoggingAdapter log) : Sc
     protected abstract void Schedule(
         TimeSpan delay, TimeSpan? interval, Action action, ICancelable? cancelable);
 
+    /// <summary>Sends the message of a timer that is due.</summary>
+    protected virtual void Deliver(ICanTell receiver, object message, IActorRef sender) =>
+        receiver.Tell(message, sender);
+
     protected sealed override void InternalScheduleTellOnce(
         TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Schedule(delay, null, () => receiver.Tell(message, sender), cancelable);
+        Schedule(delay, null, () => Deliver(receiver, message, sender), cancelable);
 
     protected sealed override void InternalScheduleOnce(
         TimeSpan delay, Action action, ICancelable cancelable) => Schedule(delay, null, action, cancelable);
@@ -26,7 +30,7 @@ internal abstract class ActionScheduler(Config config, ILoggingAdapter log) : Sc
     protected sealed override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender,
         ICancelable cancelable) =>
-        Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+        Schedule(initialDelay, interval, () => Deliver(receiver, message, sender), cancelable);
 
     protected sealed override void InternalScheduleRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>

@@ -76,7 +76,7 @@ internal sealed class TimerThread(
 
     private void RunTimers()
     {
-        // This thread has no run queue, so an action may wait for the actors that it sends messages to.
+        // An action begins without a run queue, so it may wait for the actors that it sends messages to.
         while (AwaitDue() is { } action) Delays.RunLogged(action, log);
 
         // Nothing can add a timer any more.

@@ -65,6 +65,34 @@ public sealed class SleepingSchedulerTests : IDisposable
         await system.Terminate();
     }
 
+    [Theory, InlineData(0, true), InlineData(1, false)]
+    [Needs(Need.RealTime)]
+    public async Task A_message_gets_a_run_queue_on_the_timers_thread_unless_work_waits_for_the_pool(
+        int waiting, bool hasQueue)
+    {
+        using var scheduler = new SleepingScheduler(ConfigurationFactory.Default(), NoLogger.Instance)
+        {
+            WaitingOnPool = () => waiting,
+        };
+        var (receiver, after) = (new Receiver(), new TaskCompletionSource<bool>());
+
+        ((IScheduler)scheduler).ScheduleTellOnce(Moment, receiver, "beat", ActorRefs.NoSender);
+        scheduler.RunAfter(Moment, () => after.SetResult(RunQueue.Current is not null));
+
+        Assert.False(await after.Task.WaitAsync(Patience.Limit));
+        Assert.Equal(hasQueue, receiver.HadQueue);
+        Assert.Equal(hasQueue, receiver.IsFlushed);
+    }
+
+    [Theory]
+    [InlineData(1010, 1000, 1500), InlineData(1500, 500, 1500)]
+    [InlineData(1010, 100, 1010), InlineData(1010, null, 1010)]
+    public void Only_timers_that_repeat_slowly_wait_for_a_shared_phase(int due, int? interval, int first) =>
+        Assert.Equal(
+            TimeSpan.FromMilliseconds(first),
+            SleepingScheduler.FirstRun(
+                TimeSpan.FromMilliseconds(due), interval * TimeSpan.FromMilliseconds(1)));
+
     [Fact]
     [Needs(Need.RealTime)]
     public async Task The_end_runs_the_remaining_timers_once_and_refuses_new_ones()
@@ -79,6 +107,21 @@ public sealed class SleepingSchedulerTests : IDisposable
         await last.WaitAsync(Patience.Limit);
         Assert.Equal(1, runs);
         Assert.Throws<SchedulerException>(() => _scheduler.RunAfter(Moment, () => { }));
+    }
+
+    private sealed class Receiver : ICanTell, RunQueue.IBufferedOutput
+    {
+        public bool? HadQueue { get; private set; }
+
+        public bool IsFlushed { get; private set; }
+
+        public void Tell(object message, IActorRef sender)
+        {
+            HadQueue = RunQueue.Current is not null;
+            RunQueue.Current?.FlushOnDrain(this);
+        }
+
+        public void Flush() => IsFlushed = true;
     }
 
     private sealed class Echo : UntypedActor
