@@ -30,6 +30,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
 
     private readonly FullAggregates _full = new(services.Scheduler);
     private readonly CallMeter _meter = new(services);
+    private readonly SharedPolls _polls = new(services.Journal, services.Scheduler);
 
     /// <summary>Whether this instance may run the handlers of the class now.</summary>
     public Func<bool> MayHost { get; init; } = () => false;
@@ -64,7 +65,7 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
 
     public IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
         string id, long after, bool follows, CancellationToken token) =>
-        new HistoryReader(services, id, follows, token).ReadAsync(after);
+        new HistoryReader(services, _polls, id, follows, token).ReadAsync(after);
 
     /// <summary>Runs a call that goes to the journal directly, and counts it among the open ones.</summary>
     /// <param name="subject">Begins the sentence of a refusal.</param>

@@ -16,11 +16,19 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 /// state. It asks for a page only when the one before is consumed.
 /// </summary>
 /// <param name="services">Those of the aggregate's class.</param>
+/// <param name="polls">Those of the class's followers.</param>
 /// <param name="id">The aggregate's id.</param>
 /// <param name="follows">Whether to wait for new events at the end.</param>
 /// <param name="token">Ends the read.</param>
-internal sealed class HistoryReader(EngineServices services, string id, bool follows, CancellationToken token)
+internal sealed class HistoryReader(
+    EngineServices services, SharedPolls polls, string id, bool follows, CancellationToken token)
 {
+    // All followers of an id decode a pushed page at once. They read a larger one like any other page.
+    private const int PushedBytesMax = 4096;
+
+    // Many readers want only a few events. And when thousands begin at once, each gets its first ones soon.
+    private const int FirstPageEventsMax = 100;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly EventDecoder _decoder = new(services.Instance.Events.Payloads);
@@ -58,27 +66,15 @@ internal sealed class HistoryReader(EngineServices services, string id, bool fol
         if (HistoryFailures.OfVersion(after, first.Highest, first.Numbering) is { } unknown)
             throw Failure(unknown);
 
-        var status = new IdStatus(first.Highest, StoredIds: default, first.Gaps);
-        var to = follows ? long.MaxValue : first.Highest;
-        while (after < to)
+        var (to, began) = (follows ? long.MaxValue : first.Highest, first.Gaps.LastOffset);
+
+        // The offset up to which this reader has all events of the id; null while it is behind.
+        long? currentAt = after >= first.Highest ? began : null;
+        for (var pageTo = Math.Min(to, after + FirstPageEventsMax); after < to; pageTo = to)
         {
-            // New events, an erase and a restore all end the poll. So does the server's time limit.
-            if (after >= status.Highest)
-            {
-                var poll = new PollPage(Source.Id, name, status.Gaps.LastOffset);
-                await AskAsync(() => Journal.PollAsync(poll, token)).ConfigureAwait(false);
-            }
-
-            // The status comes after the page, so it shows each erase and restore that the page may follow.
-            var read = new ReadPage(Source.Id, name, after, to);
-            var page = await AskAsync(() => Journal.QueryAsync(read, token)).ConfigureAwait(false);
-            status = await ReadStatusAsync(name).ConfigureAwait(false);
-            if (!CommittedState.IsSameHistory(status.Gaps, first.Gaps.LastOffset))
-                throw Failure(HistoryFailures.Replaced);
-            if (page.DeletedTo > after)
-                throw Failure(HistoryFailures.OfDeleted(page.DeletedTo, "Pass that as afterVersion."));
-
-            await services.Scheduler.Switch();
+            (var page, currentAt) = currentAt is { } offset
+                ? await PollAsync(offset, after).ConfigureAwait(false)
+                : await ReadPageAsync(new(Source.Id, name, after, pageTo), began).ConfigureAwait(false);
             foreach (var (_, record) in page.ReadItems())
             {
                 if (token.IsCancellationRequested) throw Cancellation();
@@ -87,6 +83,55 @@ internal sealed class HistoryReader(EngineServices services, string id, bool fol
 
             after = page.Reached;
         }
+    }
+
+    // A server pushes only the events since the last erase or restore. Otherwise its answer is empty and ends
+    // before the journal does, and the next read finds the cause.
+    private async Task<(Page Page, long? CurrentAt)> PollAsync(long offset, long after)
+    {
+        var persistenceId = services.Type.PersistenceIdOf(id);
+        var page = await AskAsync(() => polls.PollAsync(persistenceId, offset, token)).ConfigureAwait(false);
+        if ((page.Items.IsEmpty && page.Reached < page.Head) || page.Items.Length > PushedBytesMax)
+            return (page with { Reached = after, Items = default }, null);
+
+        // A poll counts in offsets, and a read in versions.
+        foreach (var (_, record) in page.ReadItems()) after = EventDecoder.SequenceNrOf(record.Span);
+        return (page with { Reached = after }, page.Reached);
+    }
+
+    // Thousands of pages would fill the client's queue, the heap and the thread pool, ahead of all commands.
+    // So a page counts as a load until its reader has a thread.
+    private async Task<(Page Page, long? CurrentAt)> ReadPageAsync(ReadPage read, long began)
+    {
+        using var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
+        await WaitAsync(ticket).ConfigureAwait(false);
+
+        // The status comes after the page, so it shows each erase and restore that the page may follow.
+        var page = await AskAsync(() => Journal.QueryAsync(read, token)).ConfigureAwait(false);
+        var status = await AskAsync(() => Journal.QueryAsync(new ReadIdStatus(read.Name, default), token))
+            .ConfigureAwait(false);
+        if (!CommittedState.IsSameHistory(status.Gaps, began)) throw Failure(HistoryFailures.Replaced);
+        if (page.DeletedTo > read.After)
+            throw Failure(HistoryFailures.OfDeleted(page.DeletedTo, "Pass that as afterVersion."));
+
+        await services.Scheduler.Switch();
+        return (page, page.Reached >= status.Highest ? status.Gaps.LastOffset : null);
+    }
+
+    // Pages use the lane of the longest loads, which no real load reaches. Other reads pass the followers.
+    private async Task WaitAsync(LoadLimiter.Ticket ticket)
+    {
+        if (!follows) ticket.OnCaller();
+        var timeout = follows ? Timeout.InfiniteTimeSpan : services.Type.Options.CallTimeout;
+        var start = ticket.WaitAsync(weight: 1, events: long.MaxValue)
+            .WaitAsync(timeout, services.Scheduler.Clock, token);
+        await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (token.IsCancellationRequested) throw Cancellation();
+        if (!start.IsCompletedSuccessfully)
+            throw Failure(new(
+                AggregateFailure.Unavailable,
+                FormattableString.Invariant($"It has waited {timeout.TotalSeconds} s for the other reads ")
+                + "and loads of this instance. Try again, or read fewer histories at once."));
     }
 
     private byte[] NameOfId()
@@ -121,9 +166,6 @@ internal sealed class HistoryReader(EngineServices services, string id, bool fol
                 + Outcome.ReasonOf(e)));
         }
     }
-
-    private Task<IdStatus> ReadStatusAsync(byte[] name) =>
-        AskAsync(() => Journal.QueryAsync(new ReadIdStatus(name, default), token));
 
     // A follower outlasts every outage. Any other read retries each of its steps for the time of a call.
     private async Task<T> AskAsync<T>(Func<Task<T>> ask)

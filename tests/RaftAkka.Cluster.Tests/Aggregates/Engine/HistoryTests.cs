@@ -140,7 +140,7 @@ public sealed class HistoryTests : CartTest
         Assert.Equal(["1 a"], Seen);
 
         IsStopping = true;
-        Link.BeforeNext<ReadPage>(() => throw new QueryFailedException("Stopped.") { IsFinal = true });
+        Link.BeforeNext<PollPage>(() => throw new QueryFailedException("Stopped.") { IsFinal = true });
         AddEach("b");
         Fails(following, Unavailable, "Stopped.");
     }
