@@ -24,6 +24,9 @@ const string Usage = """
       aggregate-upgrade DIR [IDS] [EVENTS] [SECONDS]
                                 its rolling upgrade from the build in DIR, under load (default: 10000 1000 10)
       aggregate-replay [EVENTS] the first call of ever longer histories, up to EVENTS (default: 16000000)
+      operations [EVENTS] [ROUNDS] [PART...]
+                                the parts history, copy, followers and catch-up, with EVENTS and with a
+                                tenth of them; EVENTS is a multiple of 4000 (default: 100000, 3, all)
       serializer [ROUNDS]       the CPU time of typed values, beside Akka's JSON (default: 7 rounds)
       catalog [TYPES] [ROUNDS]  a start with so many stored classes, and with one (default: 500, 5)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
@@ -72,6 +75,11 @@ switch (args)
         return 0;
     case ["aggregate-replay", ..] when args.Length <= 2 && Number(1, 16_000_000) is >= 100 and var events:
         await DeployRun.RunReplaysAsync(events);
+        return 0;
+    case ["operations", ..] when !args.Skip(3).Except(OperationRun.Parts).Any()
+        && (Number(1, 100_000), Number(2, 3)) is ( > 0 and var events, > 0 and var rounds)
+        && events % 4000 == 0:
+        await OperationRun.RunAsync(events, rounds, args.Length > 3 ? args[3..] : OperationRun.Parts);
         return 0;
     case ["start", ..] when args.Length <= 2 && Number(1, 5) is > 0 and var rounds:
         await ApplicationRun.RunStartsAsync(rounds);
