@@ -21,11 +21,17 @@ internal sealed class TimerThread(
 
     private static readonly TimeSpan SleepMax = TimeSpan.FromHours(1);
 
+    [ThreadStatic]
+    private static bool _isCurrent;
+
     private readonly object _changing = new();
     private readonly TimerHeap _timers = new();
     private Thread? _thread;
     private TimeSpan _sleepsUntil;   // Zero while the thread is awake.
     private bool _isStopped;
+
+    /// <summary>Whether the caller runs on such a thread, where a wait would stall all timers.</summary>
+    public static bool IsCurrent => _isCurrent;
 
     /// <summary>Whether all actions see the culture and the other async locals of the first caller.</summary>
     public bool InheritsContext { get; init; }
@@ -76,6 +82,8 @@ internal sealed class TimerThread(
 
     private void RunTimers()
     {
+        _isCurrent = true;
+
         // An action begins without a run queue, so it may wait for the actors that it sends messages to.
         while (AwaitDue() is { } action) Delays.RunLogged(action, log);
 

@@ -143,8 +143,9 @@ internal sealed class MachineActor : UntypedActor
 
     private void OnApplyEntries(ApplyEntries apply, IActorRef server)
     {
-        // Even a short write may wait for the disk, and a socket's callback must not.
-        if (_gate.SharesThreads && ((_disk is not null && SocketThreads.IsCurrent) || _applier.IsLong(apply)))
+        // Even a short write may wait for the disk, and the threads of sockets and timers must not.
+        var mustNotBlock = SocketThreads.IsCurrent || TimerThread.IsCurrent;
+        if (_gate.SharesThreads && ((_disk is not null && mustNotBlock) || _applier.IsLong(apply)))
         {
             ApplyOnExecutor(apply, server);
             return;

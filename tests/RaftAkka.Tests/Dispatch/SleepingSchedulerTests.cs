@@ -82,6 +82,7 @@ public sealed class SleepingSchedulerTests : IDisposable
         Assert.False(await after.Task.WaitAsync(Patience.Limit));
         Assert.Equal(hasQueue, receiver.HadQueue);
         Assert.Equal(hasQueue, receiver.IsFlushed);
+        Assert.Equal((true, false), (receiver.WasOnTimerThread, TimerThread.IsCurrent));
     }
 
     [Theory]
@@ -115,9 +116,11 @@ public sealed class SleepingSchedulerTests : IDisposable
 
         public bool IsFlushed { get; private set; }
 
+        public bool WasOnTimerThread { get; private set; }
+
         public void Tell(object message, IActorRef sender)
         {
-            HadQueue = RunQueue.Current is not null;
+            (HadQueue, WasOnTimerThread) = (RunQueue.Current is not null, TimerThread.IsCurrent);
             RunQueue.Current?.FlushOnDrain(this);
         }
 
