@@ -83,7 +83,7 @@ internal sealed class EarlierQuery(
         stop.ThrowIfCancellationRequested();
 
         // An erase or a restore also explains any failure of the replay.
-        var answering = AnswerAsync(history);
+        var answering = AnswerAsync(history, ticket);
         await ((Task)answering).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await history.IsReplacedAsync().ConfigureAwait(false)
             ? HistoryFailures.Replaced
@@ -93,7 +93,7 @@ internal sealed class EarlierQuery(
             stop.IsCancellationRequested ? Task.FromCanceled(stop) : ticket.ContinueAsync();
     }
 
-    private async Task<Outcome> AnswerAsync(History history)
+    private async Task<Outcome> AnswerAsync(History history, LoadLimiter.Ticket ticket)
     {
         var ((value, after), deletedTo) =
             await services.Loader.FindStartAsync(history, version).ConfigureAwait(false);
@@ -102,6 +102,9 @@ internal sealed class EarlierQuery(
 
         value = await history.ReplayAsync(value, after, version).ConfigureAwait(false);
         var state = history.StateOf(value, mark: default) with { Highest = version };
+
+        // The handler may read a history or another aggregate, which needs a ticket of its own.
+        ticket.Dispose();
         return await answer(state).ConfigureAwait(false);
     }
 }

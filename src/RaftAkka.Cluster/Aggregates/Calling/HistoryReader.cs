@@ -99,23 +99,29 @@ internal sealed class HistoryReader(
         return (page with { Reached = after }, page.Reached);
     }
 
-    // Thousands of pages would fill the client's queue, the heap and the thread pool, ahead of all commands.
-    // So a page counts as a load until its reader has a thread.
     private async Task<(Page Page, long? CurrentAt)> ReadPageAsync(ReadPage read, long began)
+    {
+        var (page, status) = await AskAsync(() => ReadAsLoadAsync(read)).ConfigureAwait(false);
+        if (!CommittedState.IsSameHistory(status.Gaps, began)) throw Failure(HistoryFailures.Replaced);
+        if (page.DeletedTo > read.After)
+            throw Failure(HistoryFailures.OfDeleted(page.DeletedTo, "Pass that as afterVersion."));
+
+        return (page, page.Reached >= status.Highest ? status.Gaps.LastOffset : null);
+    }
+
+    // Thousands of pages would fill the client's queue, the heap and the thread pool, ahead of all commands.
+    // So a page counts as a load until its reader has a thread. Each retry queues again.
+    private async Task<(Page Page, IdStatus Status)> ReadAsLoadAsync(ReadPage read)
     {
         using var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
         await WaitAsync(ticket).ConfigureAwait(false);
 
         // The status comes after the page, so it shows each erase and restore that the page may follow.
-        var page = await AskAsync(() => Journal.QueryAsync(read, token)).ConfigureAwait(false);
-        var status = await AskAsync(() => Journal.QueryAsync(new ReadIdStatus(read.Name, default), token))
+        var page = await Journal.QueryAsync(read, token).ConfigureAwait(false);
+        var status = await Journal.QueryAsync(new ReadIdStatus(read.Name, default), token)
             .ConfigureAwait(false);
-        if (!CommittedState.IsSameHistory(status.Gaps, began)) throw Failure(HistoryFailures.Replaced);
-        if (page.DeletedTo > read.After)
-            throw Failure(HistoryFailures.OfDeleted(page.DeletedTo, "Pass that as afterVersion."));
-
         await services.Scheduler.Switch();
-        return (page, page.Reached >= status.Highest ? status.Gaps.LastOffset : null);
+        return (page, status);
     }
 
     // Pages use the lane of the longest loads, which no real load reaches. Other reads pass the followers.
@@ -187,7 +193,7 @@ internal sealed class HistoryReader(
             {
                 throw Cancellation();
             }
-            catch (Exception e) when (!MemoryLack.HasCaused(e))
+            catch (Exception e) when (e is not AggregateCallException && !MemoryLack.HasCaused(e))
             {
                 if (services.OutcomeOf(e) is Failed failed) throw Failure(failed);
                 if (e is not RaftClientException || services.Instance.IsStopping()

@@ -100,6 +100,25 @@ public sealed class ManyFollowersTests : CartTest
     }
 
     [Fact]
+    public void Followers_that_wait_to_retry_hold_up_no_other_read()
+    {
+        AddEach("a");
+        End(Send(new Add("other"), id: "bob"));
+        Link.BeforeEach = request => request is ReadPage read && read.Name.Span.SequenceEqual(Ann)
+            ? Task.FromException(new QueryFailedException("No leader is known."))
+            : Task.CompletedTask;
+
+        var followers = Follow(Many);
+        var reading = ReadInto([], id: "bob");
+        Pass(seconds: 0);
+
+        Assert.True(reading.IsCompletedSuccessfully);
+        Link.BeforeEach = _ => Task.CompletedTask;
+        Pass(seconds: 1);
+        Assert.All(followers, seen => Assert.Single(seen));
+    }
+
+    [Fact]
     public void Each_follower_gets_a_short_first_page_before_any_gets_the_rest()
     {
         End(Send(new AddEvents([.. Enumerable.Repeat("a", 150)])));
