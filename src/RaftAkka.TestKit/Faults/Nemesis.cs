@@ -44,7 +44,8 @@ internal sealed class Nemesis
     /// </summary>
     public bool MayDamage(SimulatedServer server)
     {
-        if (server.IsDamaged) return true;
+        // A forced repair discards a second server's state, so the damaged one may hold the only recent copy.
+        if (server.IsDamaged) return !_world.Servers.Any(other => other != server && other.IsOutvoted);
         if (_world.Protocol.CommittedIndex == LogIndex.Zero || !_world.Protocol.IsMembershipSettled) return false;
         return Operator?.HasNothingOpen != false && IsSafe(_world.Protocol.Members.Members, server);
     }
