@@ -24,10 +24,11 @@ internal static class NodeShutdown
         Task.WhenAny(node.Ask(new FinishBackups(), BackupsLimit), node.WatchAsync());
 
     /// <summary>
-    /// Replaces deleted files. Never fails. Call it after the backups, because it may compact the log.
+    /// Replaces deleted files, and saves the application's state machine. Never fails. Call it after the
+    /// backups, because it may compact the log.
     /// </summary>
     public static Task FinishFilesAsync(IActorRef node) =>
-        Task.WhenAny(node.Ask(new FinishFiles(), FilesLimit), node.WatchAsync());
+        Task.WhenAny(ReplaceAndSaveAsync(node), node.WatchAsync());
 
     /// <summary>For a node without a host. Akka's timeout of the phase limits it, too.</summary>
     public static void Add(ActorSystem system, IActorRef node) => CoordinatedShutdown.Get(system).AddTask(
@@ -44,6 +45,14 @@ internal static class NodeShutdown
 
         await FinishBackupsAsync(node).ConfigureAwait(false);
         await FinishFilesAsync(node).ConfigureAwait(false);
+    }
+
+    private static async Task ReplaceAndSaveAsync(IActorRef node)
+    {
+        using var limit = new CancellationTokenSource(FilesLimit);
+        var files = await node.Ask<FilesFinished>(new FinishFiles(), FilesLimit, limit.Token)
+            .ConfigureAwait(false);
+        await node.Ask(new SaveState(files.IsDirectoryAway), FilesLimit, limit.Token).ConfigureAwait(false);
     }
 
     // Akka's own transport runs the coordinated shutdown when a TLS handshake fails. With node.conf, the node

@@ -60,8 +60,8 @@ public sealed class RaftNode : UntypedActor
     private LocalGroup Group => RaftHost.Of(Context.System).Groups[Settings.Group.Value];
 
     /// <summary>
-    /// The props of a node that uses this machine's disk and Akka.Remote. It completes its backups in Akka's
-    /// coordinated shutdown, so run that before you terminate the actor system.
+    /// The props of a node that uses this machine's disk and Akka.Remote. It completes its backups and saves
+    /// its state in Akka's coordinated shutdown, so run that before you terminate the actor system.
     /// </summary>
     /// <remarks>
     /// The actor system needs <see cref="ReferenceConfig"/>, and Akka.Remote at the server's address. At its
@@ -153,11 +153,11 @@ public sealed class RaftNode : UntypedActor
         switch (message)
         {
             case ViewChanged view: OnViewChanged(view); break;
-            case PrepareToStop when _life.IsRunning: _actors.Server.Forward(message); break;
+            case PrepareToStop or SaveState when _life.IsRunning: _actors.Server.Forward(message); break;
             case FinishBackups when _life.IsRunning && _actors.BackupStop is { } stop:
                 stop.Forward(message);
                 break;
-            case PrepareToStop or FinishBackups: Sender.Tell(ReadyToStop.Instance); break;
+            case PrepareToStop or FinishBackups or SaveState: Sender.Tell(ReadyToStop.Instance); break;
             case FinishFiles when _life.IsRunning && _actors.Files is { } files:
                 files.Forward(message);
                 break;

@@ -108,6 +108,7 @@ internal enum LogId
     StateNotCompared = 722, // The state machine could not provide its state for a digest.
     StateLost = 723, // The server's state is damaged or missing, and its log is intact.
     RepairStarted = 724, // The leader sends a snapshot to a server whose state is lost or outvoted.
+    StateNotSaved = 725, // The server stops without a snapshot of the application's state machine.
 
     ClientConnected = 800, // The client has found the leader.
     ClientSearching = 801, // The client searches for a leader.

@@ -64,11 +64,11 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         Self.Tell(new FileCheckDue());
     }
 
-    private void AllowStop()
+    private void AllowStop(bool isDirectoryAway = false)
     {
         if (!IsStopping) return;
 
-        foreach (var host in _stoppingHosts) host.Tell(new FilesFinished());
+        foreach (var host in _stoppingHosts) host.Tell(new FilesFinished(isDirectoryAway));
         _stoppingHosts.Clear();
         CheckEvery(DirectoryWatch.Interval);
     }
@@ -103,8 +103,10 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         try
         {
             // A server whose directory was wiped is meant to start empty.
-            if (IsStopping && (!CanWriteState || !segments.Disk.List().Any(SetAside.IsOfLog))) AllowStop();
-            else Report((_newest is null ? null : FindIn(_newest)) ?? FindIn(segments));
+            if (IsStopping && (!CanWriteState || !segments.Disk.List().Any(SetAside.IsOfLog)))
+                AllowStop(isDirectoryAway: true);
+            else
+                Report((_newest is null ? null : FindIn(_newest)) ?? FindIn(segments));
         }
         catch (Exception)
         {
@@ -191,4 +193,5 @@ internal sealed record CannotReplaceFiles : INoSerializationVerificationNeeded;
 internal sealed record FinishFiles : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>No file is missing that the server could replace.</summary>
-internal sealed record FilesFinished : INoSerializationVerificationNeeded;
+/// <param name="IsDirectoryAway">Whether the data was moved or wiped, so that nothing may be written.</param>
+internal sealed record FilesFinished(bool IsDirectoryAway = false) : INoSerializationVerificationNeeded;

@@ -153,6 +153,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         ObservedServers.Remove(_gauges);
         _context.Applicant.Stop();
+        _context.StopSnapshot.OnStopped();
         _roleTimer.Cancel();
     }
 

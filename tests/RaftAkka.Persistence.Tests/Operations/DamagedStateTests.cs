@@ -67,6 +67,7 @@ public sealed class DamagedStateTests : DamagedFiles
     {
         ScrubInterval = TimeSpan.Zero;
         await BeginAsync(servers: 1);
+        await StopServerAsync(1);   // The stop takes the newest checkpoint.
         var manifest = Directory.GetFiles(Newest(1, "state", "checkpoint-*"), "MANIFEST-*")[0];
 
         await RestartAsync(1, () => Flip(manifest));

@@ -97,7 +97,7 @@ public sealed class FileWatchTests() : TimerlessTestKit(DurableLogTests.Config)
 
         Assert.Null(Check(watch, snapshot));
 
-        host.ExpectMsg<FilesFinished>();
+        Assert.True(host.ExpectMsg<FilesFinished>().IsDirectoryAway);
     }
 
     [Fact]

@@ -63,7 +63,7 @@ internal static class StopSteps
     /// <summary>
     /// For a server in the application's own actor system. It never leads again, so this comes as late as it
     /// still has remoting. Each other server finishes its backups in the step that stops it.
-    /// Both then replace deleted files.
+    /// Both then replace deleted files, and save the application's state machine.
     /// </summary>
     public static readonly InPhase FinishBackups =
         new(PhaseBeforeActorSystemTerminate, "finish-backups", Seconds(1));

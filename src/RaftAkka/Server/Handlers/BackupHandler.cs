@@ -26,7 +26,8 @@ internal sealed class BackupHandler(RoleContext context) : IMessageHandler
                 if (context.Snapshots.ResumeCompaction()) role.OnCompacted();
                 return true;
             case Retire:
-                OnRetire(role);
+                role.Retire();
+                Sender.Tell(new Retired(context.Server.State.CommittedAsLeader.Index));
                 return true;
             default:
                 return false;
@@ -40,15 +41,5 @@ internal sealed class BackupHandler(RoleContext context) : IMessageHandler
         const string noTarget = "It has no raft.backup.target. Set one on all servers.";
         Sender.Tell(context.Snapshots.Archive?.Order(order.Id)
             ?? new FullBackupProgress(context.Server.Id, FullBackupStage.Failed, noTarget));
-    }
-
-    // A follower without a leader starts over, because late votes could still elect it.
-    private void OnRetire(Role role)
-    {
-        var state = context.Server.State;
-        var mayLead = role.Name != ServerRole.Follower || role.KnownLeader is null;
-        if (!state.IsRetired && role.HearsPeers && mayLead) context.Frame.BecomeFollower(leader: null);
-        state.IsRetired = true;
-        Sender.Tell(new Retired(state.CommittedAsLeader.Index));
     }
 }

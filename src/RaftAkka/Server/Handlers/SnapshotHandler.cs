@@ -1,5 +1,7 @@
+using Akka.Actor;
 using RaftAkka.Machine;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Server.Messages;
 using RaftAkka.Server.Roles;
 using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
@@ -17,6 +19,16 @@ internal sealed class SnapshotHandler(RoleContext context) : IMessageHandler
         {
             case TakeSnapshot { PurgesThrough: null }:
                 Snapshots.OnRequest(context.Frame.Sender);
+                return true;
+            case SaveState save when context.StopSnapshot.IsNeeded:
+                role.Retire();
+                context.StopSnapshot.Begin(context.Frame.Sender, save.IsDirectoryAway);
+                return true;
+            case SaveState:
+                context.Frame.Sender.Tell(ReadyToStop.Instance);
+                return true;
+            case StopSnapshot.PollDue:
+                context.StopSnapshot.Poll();
                 return true;
             case SnapshotWritten written:
                 Snapshots.OnWritten(written, role.LogNeededAfter, role.CheckpointNeeds);

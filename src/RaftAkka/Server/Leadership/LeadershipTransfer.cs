@@ -15,12 +15,19 @@ namespace RaftAkka.Server.Leadership;
 internal sealed class LeadershipTransfer(ServerContext server, Followers followers, LeaderLease lease)
 {
     private Transfer? _current;
+    private Action? _announceCommit;
 
     /// <summary>Whether a transfer is in progress. It ends within an election timeout and four commits.</summary>
     public bool IsPending => _current is not null;
 
     /// <summary>The target needs one round trip and sync to catch up, and another one to campaign.</summary>
     public TimeSpan Timeout => server.Settings.ElectionTimeoutMin + (2 * server.Pace.Allowance);
+
+    /// <summary>
+    /// From now on, the followers learn that the whole log is committed before a target campaigns. If they
+    /// stop, too, no next leader tells them, and they could not save what this one has acknowledged.
+    /// </summary>
+    public void AnnounceCommitFirst(Action announce) => _announceCommit = announce;
 
     /// <summary>Call if a request arrives while a transfer is in progress.</summary>
     public void OnFurtherRequest(TransferLeadership request, IActorRef from)
@@ -52,7 +59,9 @@ internal sealed class LeadershipTransfer(ServerContext server, Followers followe
     {
         if (_current is not { IsTold: false } transfer) return;
         if (!followers.TryFind(transfer.Target, out var target) || target.Match < server.State.Log.Last.Index) return;
+        if (_announceCommit is not null && server.State.CommitIndex < server.State.Log.Last.Index) return;
 
+        _announceCommit?.Invoke();
         transfer.IsTold = true;
         lease.Revoke();
         server.Tell(transfer.Target, new TimeoutNow(server.Header));

@@ -41,6 +41,13 @@ internal sealed class KindGuard(ServerContext server, Members members)
         }
     }
 
+    /// <summary>Why the data may be that of another kind of machine; null if nothing says so.</summary>
+    public string? OwnProblem =>
+        Recorded.DiffersFrom(Own) ? KindTexts.MayWrap(server.Settings, Own, Recorded)
+        : !Recorded.IsKnown && _ofSnapshot.DiffersFrom(Own) ? KindTexts.SnapshotDiffers(Own, _ofSnapshot)
+        : !Recorded.IsKnown && _hasSkippedCommand ? KindTexts.SkippedCommand(Own)
+        : null;
+
     private MachineFeatures? Machine => server.Parts.Features?.Value;
 
     private StateKind Own => server.Kinds.Own;
@@ -50,12 +57,6 @@ internal sealed class KindGuard(ServerContext server, Members members)
     private bool IsOnDisk => Machine?.Disk is not null;
 
     private bool Leads => server.View.Current.Leader == server.Id;
-
-    private string? OwnProblem =>
-        Recorded.DiffersFrom(Own) ? KindTexts.MayWrap(server.Settings, Own, Recorded)
-        : !Recorded.IsKnown && _ofSnapshot.DiffersFrom(Own) ? KindTexts.SnapshotDiffers(Own, _ofSnapshot)
-        : !Recorded.IsKnown && _hasSkippedCommand ? KindTexts.SkippedCommand(Own)
-        : null;
 
     /// <summary>Call when the state machine exists, and before the server does anything else.</summary>
     /// <param name="found">What is beside the log; null if the log is damaged, and all stays closed.</param>

@@ -55,6 +55,14 @@ internal sealed class PrepareToStop : INoSerializationVerificationNeeded
 /// </summary>
 internal sealed record FinishBackups : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
+/// <summary>
+/// The node is about to stop. Answered with <see cref="ReadyToStop"/> when a snapshot has the state of the
+/// application's machine, or after a time limit. The server of such a machine takes no more writes.
+/// </summary>
+/// <param name="IsDirectoryAway">As in <c>FilesFinished</c>.</param>
+internal sealed record SaveState(bool IsDirectoryAway = false)
+    : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
 /// <summary>That step before the stop has ended, whether it has succeeded or not.</summary>
 internal sealed class ReadyToStop : INoSerializationVerificationNeeded
 {

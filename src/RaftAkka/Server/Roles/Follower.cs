@@ -125,6 +125,12 @@ internal sealed class Follower : Role
             Server.OldPeers.OnLeader(leader, append);
         }
 
+        if (Context.StopSnapshot.HasBegun)
+        {
+            LearnCommit(append);
+            return;
+        }
+
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
             case LogMatch.Gap or LogMatch.NewEntries when Disk.IsBacklogged:
@@ -155,6 +161,14 @@ internal sealed class Follower : Role
 
         _held.OnAppend(append.Entries);
         Context.Reads.OnLeaderCommit(append.LeaderCommit);
+    }
+
+    // A log that ends with an entry of the leader's term is a prefix of the leader's (Log Matching, §5.3).
+    private void LearnCommit(AppendEntries append)
+    {
+        var known = State.Log.Last.Term == State.Term ? State.Log.Last : append.Previous;
+        if (State.Log.Terms.Holds(known)) Commit(append.LeaderCommit, proven: known.Index);
+        _held.Release();
     }
 
     private AppendAccepted Accepted(ReadRound round, LogIndex matched) =>

@@ -154,6 +154,13 @@ internal sealed class Leader : Role
         }
     }
 
+    // Followers that stop, too, can only save the entries that they know to be committed.
+    public override void Retire()
+    {
+        if (Context.StopSnapshot.IsNeeded) _replicator.SendHeartbeats();
+        base.Retire();
+    }
+
     public override void OnLogWritten() => AdvanceCommit();
 
     public override void OnLogRead(LogRead read)
@@ -395,6 +402,7 @@ internal sealed class Leader : Role
     private void OnPrepareToStop()
     {
         Server.View.DelayShutdown(Sender);
+        if (Context.StopSnapshot.IsNeeded) _transfer.AnnounceCommitFirst(_replicator.SendHeartbeats);
         if (_transfer.IsPending) return;   // The transfer in progress is sufficient.
 
         if (!State.HasCommittedInTerm || !_transferPolicy.TryTransferAtOnce()) Server.View.ReleaseShutdown();

@@ -116,6 +116,15 @@ internal abstract class Role(RoleContext context)
     {
     }
 
+    /// <summary>Called before a stop. The server never leads again.</summary>
+    public virtual void Retire()
+    {
+        // A follower without a leader starts over, because late votes could still elect it.
+        var mayLead = Name != ServerRole.Follower || KnownLeader is null;
+        if (!State.IsRetired && HearsPeers && mayLead) Frame.BecomeFollower(leader: null);
+        State.IsRetired = true;
+    }
+
     // PeerAdmission has already dropped appends from a second leader of the same term.
     public void RejectOldLeader(AppendEntries append)
     {

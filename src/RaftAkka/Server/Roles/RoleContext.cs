@@ -60,6 +60,7 @@ internal sealed class RoleContext
         var applier = new Applier(server, Reads);
         Snapshots =
             new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier), archive);
+        StopSnapshot = new StopSnapshot(server, Snapshots, Kinds, frame.TellSelfAfter);
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
         var bootstrap = new Bootstrap(server, Members, () => Starter.Decision.MayCampaign);
         Elections = new Elections(server, Members, bootstrap, Starter, VoteLease, Disk, Snapshots);
@@ -96,6 +97,8 @@ internal sealed class RoleContext
     public OwnReplica Replica => Snapshots.Replica;
 
     public SnapshotKeeper Snapshots { get; }
+
+    public StopSnapshot StopSnapshot { get; }
 
     public ScrubFindings Scrub { get; }
 
