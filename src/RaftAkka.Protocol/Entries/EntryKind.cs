@@ -18,9 +18,10 @@ internal enum EntryKind : byte
     Commands = 3,
 
     /// <summary>
-    /// Queries, in logs from before reads bypassed the log. No effect and no answer. No longer written.
+    /// No effect: see <c>LoggedDigest</c>. Logs from before reads bypassed the log have queries under this
+    /// number, so releases before 0.9.0 accept any payload, and ignore it.
     /// </summary>
-    Queries = 4,
+    Digest = 4,
 
     /// <summary>The members of the cluster from this entry on: see <c>Configuration</c>.</summary>
     Configuration = 5,

@@ -31,8 +31,8 @@ internal static class EntryRule
         EntryKind.LeaderCommand => LeaderCommand.Decode(entry.Payload.Span) is not null,
         EntryKind.NoOp => entry.Payload.IsEmpty,
 
-        // The payload of these kinds is never read.
-        EntryKind.RegisterSession or EntryKind.Queries => true,
+        // No payload of these kinds has an effect on the state.
+        EntryKind.RegisterSession or EntryKind.Digest => true,
         _ => false,
     };
 }

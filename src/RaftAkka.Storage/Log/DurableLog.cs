@@ -260,6 +260,7 @@ internal sealed partial class DurableLog : UntypedActor
             Base = contents.Base,
             Configurations = [.. contents.Configurations],
             LastLoss = contents.LastLoss,
+            LatestDigest = contents.LatestDigest,
             Disk = log.SegmentedLog.Disk,
             IsNew = log.SegmentedLog.IsNew,
             Doubt = log.SegmentedLog.Doubt,

@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Log;
 
@@ -46,6 +47,9 @@ internal sealed class LogContents
 
     /// <summary>The highest number in the notices of a loss that recovery has read; 0 without any.</summary>
     public long LastLoss { get; set; }
+
+    /// <summary>The last digest that recovery has read. It is true even if its entry was replaced.</summary>
+    public LoggedDigest? LatestDigest { get; set; }
 
     /// <summary>The first segment with an entry of the log; null if there are no entries.</summary>
     public long? FirstSegment => _segments.Count > 0 ? _segments[0].Number : null;

@@ -95,6 +95,9 @@ internal sealed record LogOpened(
     /// <summary>As in <see cref="LogContents.LastLoss"/>.</summary>
     public long LastLoss { get; init; }
 
+    /// <summary>As in <see cref="LogContents.LatestDigest"/>.</summary>
+    public LoggedDigest? LatestDigest { get; init; }
+
     /// <summary>The id of the disk on which the log was created.</summary>
     public DiskId Disk { get; init; }
 

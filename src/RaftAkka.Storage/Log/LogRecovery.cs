@@ -266,6 +266,9 @@ internal sealed class LogRecovery(
                     _contents.Add(header.Id, new EntryPosition(segment.Number, offset));
                     if (kind == (byte)EntryKind.Configuration)
                         _contents.AddConfiguration(record[header.PayloadOffset..].ToArray());
+                    else if (kind == (byte)EntryKind.Digest
+                        && LoggedDigest.Decode(record[header.PayloadOffset..]) is { } digest)
+                        _contents.LatestDigest = digest;
                     else if (kind == (byte)EntryKind.LeaderCommand
                         && LeaderCommand.Decode(record[header.PayloadOffset..]) is { Kind: LeaderCommandKind.SkipRevisions } loss)
                         _contents.LastLoss = Math.Max(_contents.LastLoss, loss.Number);

@@ -15,20 +15,29 @@ namespace RaftAkka.Digests;
 internal sealed class DigestCaptures(IStateMachine machine, IStateDigest? canonical, IActorContext host)
 {
     private (IActorRef Server, bool IsSnapshot)? _running;
-    private Action? _waitingSnapshot;
+    private Action? _waiting;
 
-    /// <param name="ask">The leader's request.</param>
+    /// <param name="capture">The server's request.</param>
     /// <param name="server">Gets the <see cref="DigestComputed"/>.</param>
     /// <param name="applied">The last entry in the state; null if the machine is suspended.</param>
     /// <param name="writesSnapshot">Whether a snapshot of the machine is being written.</param>
-    public void Begin(AskDigest ask, IActorRef server, LogIndex? applied, bool writesSnapshot)
+    public void Begin(CaptureDigest capture, IActorRef server, LogIndex? applied, bool writesSnapshot)
     {
+        var ask = capture.Ask;
+        if (capture.RequiredFormat is not null && _running is not null)
+        {
+            // As a message, because a restore may have the machine by then.
+            var self = host.Self;
+            _waiting += () => self.Tell(capture, server);
+            return;
+        }
+
         var refusal = applied switch
         {
             null => Digest.None("its state machine is suspended"),
             _ when applied != ask.Index => Digest.NotNow("it had applied later entries already"),
             _ when _running is not null => Digest.NotNow("it is still computing an earlier digest"),
-            _ => TryCapture(ask, server, writesSnapshot),
+            _ => TryCapture(capture, server, writesSnapshot),
         };
         if (refusal is not null) server.Tell(new DigestComputed(ask, refusal));
     }
@@ -36,25 +45,28 @@ internal sealed class DigestCaptures(IStateMachine machine, IStateDigest? canoni
     public void OnComputed(DigestComputed computed)
     {
         _running?.Server.Tell(computed);
-        var waiting = _waitingSnapshot;
-        (_running, _waitingSnapshot) = (null, null);
+        var waiting = _waiting;
+        (_running, _waiting) = (null, null);
         waiting?.Invoke();
     }
 
     /// <summary>Captures a snapshot now, or when the digest no longer holds one.</summary>
     public void WhenSnapshotIsFree(Action capture)
     {
-        if (_running is { IsSnapshot: true }) _waitingSnapshot += capture;
+        if (_running is { IsSnapshot: true }) _waiting += capture;
         else capture();
     }
 
     /// <returns>Why there will be no digest; null if it is being computed.</returns>
-    private Digest? TryCapture(AskDigest ask, IActorRef server, bool writesSnapshot)
+    private Digest? TryCapture(CaptureDigest capture, IActorRef server, bool writesSnapshot)
     {
-        var since = host.System.Scheduler.MonotonicClock;
+        var (ask, since) = (capture.Ask, host.System.Scheduler.MonotonicClock);
         HashState job;
         try
         {
+            if (capture.RequiredFormat is { } required && required != CanonicalFormat)
+                return Digest.None("this release has another class of state, or another format of digests");
+
             if (canonical?.DigestFormat is { } format)
                 job = new HashState(ask, canonical.CaptureDigest(), format, IsCanonical: true, since);
             else if (writesSnapshot)
@@ -71,6 +83,9 @@ internal sealed class DigestCaptures(IStateMachine machine, IStateDigest? canoni
         host.ActorOf(DigestWorker.Props).Tell(job);
         return null;
     }
+
+    private string? CanonicalFormat =>
+        canonical?.DigestFormat is { } name ? DigestStream.HashOfFormat(name, isCanonical: true) : null;
 
     // Any other build of the machine may write other bytes for the same state.
     private string Build => machine.GetType().Module.ModuleVersionId.ToString();

@@ -8,7 +8,14 @@ namespace RaftAkka.Digests;
 /// The server asks the machine for a digest, right after the entry that the leader has named. Answered with
 /// <see cref="DigestComputed"/>.
 /// </summary>
-internal sealed record CaptureDigest(AskDigest Ask) : INoSerializationVerificationNeeded;
+internal sealed record CaptureDigest(AskDigest Ask) : INoSerializationVerificationNeeded
+{
+    /// <summary>
+    /// For the check of a replay, the <see cref="Digest.Format"/> that it can compare. Such a request waits
+    /// for an earlier digest, and the server passes on no entries until its answer.
+    /// </summary>
+    public string? RequiredFormat { get; init; }
+}
 
 /// <summary>The digest for a comparison, and how long its capture and hashing took.</summary>
 internal sealed record DigestComputed(AskDigest Ask, Digest Digest, TimeSpan Duration = default)

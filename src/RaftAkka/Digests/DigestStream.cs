@@ -30,11 +30,15 @@ internal sealed class DigestStream : WriteOnlyStream
         stream.Flush();
         return new Digest
         {
-            Format = Text(SHA256.HashData(Encoding.UTF8.GetBytes($"{isCanonical} {format}"))),
+            Format = HashOfFormat(format, isCanonical),
             Hash = Text(hash.GetHashAndReset()),
             UnorderedHash = isCanonical ? "" : Text(SHA256.HashData(MemoryMarshal.AsBytes(counts.AsSpan()))),
         };
     }
+
+    /// <summary>The <see cref="Digest.Format"/> for a format's name. Logs have it, so it must stay.</summary>
+    public static string HashOfFormat(string format, bool isCanonical) =>
+        Text(SHA256.HashData(Encoding.UTF8.GetBytes($"{isCanonical} {format}")));
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {

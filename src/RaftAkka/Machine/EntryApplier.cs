@@ -186,8 +186,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
                 _clock.Tick(entry, Sessions);
                 return [];
 
-            // Queries are from an old log. The client has its answer, or no longer waits for it.
-            case EntryKind.NoOp or EntryKind.Queries:
+            case EntryKind.NoOp or EntryKind.Digest:
                 return [];
 
             default:

@@ -208,7 +208,7 @@ internal sealed class MachineActor : UntypedActor
     }
 
     private void OnCaptureDigest(CaptureDigest capture, IActorRef server) =>
-        _digests.Begin(capture.Ask, server, _applier.IsSuspended ? null : _applier.Last.Index, _taker.IsTaking);
+        _digests.Begin(capture, server, _applier.IsSuspended ? null : _applier.Last.Index, _taker.IsTaking);
 
     private void OnDigestComputed(DigestComputed computed)
     {

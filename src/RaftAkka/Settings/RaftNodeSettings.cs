@@ -230,6 +230,12 @@ public sealed record RaftNodeSettings
     /// <summary>Whether an empty server replaces the voter at its address. Default off.</summary>
     public bool ReplacesEmpty { get; init; }
 
+    /// <summary>
+    /// The log index up to which a replay may change acknowledged results. A server that refuses its replay
+    /// names the value. Default 0.
+    /// </summary>
+    public long AcceptReplayThrough { get; init; }
+
     /// <summary>The ids or addresses of the replicas that may take over from a silent voter. Default: none.</summary>
     public IReadOnlyList<string> Spares { get; init => field = ServerList.Split(value); } = [];
 

@@ -156,6 +156,13 @@ internal sealed class SettingReader
         var text => Wrong(key, $"'{text}'", "a whole number", defaultValue),
     };
 
+    public long LongCount(string key, long defaultValue) => Text(key) switch
+    {
+        null => defaultValue,
+        var text when long.TryParse(text, CultureInfo.InvariantCulture, out var count) => count,
+        var text => Wrong(key, $"'{text}'", "a whole number", defaultValue),
+    };
+
     public bool Boolean(string key, bool defaultValue) => Text(key) switch
     {
         null => defaultValue,

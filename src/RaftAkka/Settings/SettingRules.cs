@@ -59,7 +59,7 @@ internal static class SettingRules
         bytes < min || bytes > max,
         () => $"{name} is {Units.Bytes(bytes)}; expected {Units.Bytes(min)} to {Units.Bytes(max)}.");
 
-    public static IEnumerable<string> Count(int count, int min, string name) =>
+    public static IEnumerable<string> Count(long count, int min, string name) =>
         If(count < min, () => $"{name} is {count}; expected {min} or more.");
 
     public static IEnumerable<string> ActorSystem(string system, string name) => If(

@@ -81,6 +81,10 @@ internal static class SettingTables
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("healing.replace-empty", s => s.ReplacesEmpty, (s, x) => s with { ReplacesEmpty = x },
             (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("healing.accept-replay-through", s => s.AcceptReplayThrough,
+            (s, x) => s with { AcceptReplayThrough = x },
+            (reader, key, usual) => reader.LongCount(key, usual),
+            (index, name) => SettingRules.Count(index, min: 0, name))
         .Add("healing.spares", s => s.Spares, (s, x) => s with { Spares = x }, (reader, key, _) => reader.Texts(key), SettingRules.Spares)
         .Duration("healing.spare-after", s => s.SpareAfter, (s, x) => s with { SpareAfter = x })
         .Add("healing.scrub-interval", s => s.ScrubInterval, (s, x) => s with { ScrubInterval = x },

@@ -25,7 +25,7 @@ public sealed partial class StoredFormatTests(FormatSamples samples)
         // It only reads what releases before 0.5.0 wrote.
         "UnlabeledBackup",
 
-        // Servers compare digests, and store none.
+        // A logged digest of another version is not compared, and nothing else reads one.
         "ValueHash",
     ];
 

@@ -32,7 +32,7 @@ public sealed class EntryRuleTests
                 LogEntry.Create(Id, EntryKind.OpenSession, new SessionOpening(new SessionToken(1, 2), "host").Encode()),
                 LogEntry.Create(Id, EntryKind.CloseSession, new SessionClosing(new SessionId(1, new SessionToken(1, 2))).Encode()),
                 LogEntry.Create(Id, EntryKind.RegisterSession, [1]),
-                LogEntry.Create(Id, EntryKind.Queries, [1]),
+                LogEntry.Create(Id, EntryKind.Digest, [1]),
                 LogEntry.Create(Id, EntryKind.LeaderCommand, new LeaderCommand(LeaderCommandKind.LimitMemory, 1).Encode()),
             ];
 

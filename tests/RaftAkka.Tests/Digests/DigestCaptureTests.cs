@@ -46,6 +46,19 @@ public sealed class DigestCaptureTests : TimerlessTestKit
     }
 
     [Fact]
+    public void The_check_of_a_replay_waits_for_an_earlier_digest_and_hashes_no_other_format()
+    {
+        _host.Tell(new CaptureDigest(Ask), TestActor);
+        _host.Tell(new CaptureDigest(Ask with { Round = 0 }) { RequiredFormat = "logged" }, TestActor);
+
+        _mayWrite.SetResult();
+
+        Assert.Equal(Ask, ExpectMsg<DigestComputed>().Ask);
+        var check = ExpectMsg<DigestComputed>().Digest;
+        Assert.Contains("another format", check.Problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_exception_only_fails_the_digest()
     {
         _mayWrite.SetException(new NotSupportedException("no snapshots"));

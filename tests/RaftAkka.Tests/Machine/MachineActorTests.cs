@@ -264,7 +264,7 @@ public sealed class MachineActorTests : StillTestKit
         LogEntry.Create(Id(index), EntryKind.Commands, Batch(session, commands));
 
     private static LogEntry Queries(int index, params (int Sequence, string Body)[] queries) =>
-        LogEntry.Create(Id(index), EntryKind.Queries, Batch(session: 0, queries));
+        LogEntry.Create(Id(index), EntryKind.Digest, Batch(session: 0, queries));
 
     private static byte[] Batch(int session, (int Sequence, string Body)[] commands) =>
         CommandBatch.Encode(new SessionId(session), new SequenceNumber(0), [.. commands.Select(

@@ -32,11 +32,32 @@ internal sealed class MachineHandler(RoleContext context) : IMessageHandler
                 Applier.OnNotServed(clients);
                 return true;
             case DigestComputed computed:
-                context.Replica.OnComputed(computed);
+                OnDigest(computed);
                 return true;
             default:
                 return false;
         }
+    }
+
+    private void OnDigest(DigestComputed computed)
+    {
+        context.Replica.OnComputed(computed);
+        switch (Applier.Replay.Judge(computed))
+        {
+            case ReplayVerdict.None:
+                return;
+            case ReplayVerdict.Contradicted:
+                context.Replica.OnContradicted(computed.Ask.Index);
+                return;
+            case ReplayVerdict.Accepted:
+                context.Snapshots.TakeSoon();   // Then the setting can go.
+                break;
+            case ReplayVerdict.Continue:
+                context.Snapshots.OnApplied(bytes: 0);   // The next check may begin at once.
+                break;
+        }
+
+        Applier.Dispatch();
     }
 
     private void OnBacklog(BacklogMeasured measured)

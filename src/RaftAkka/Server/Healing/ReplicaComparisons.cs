@@ -10,10 +10,11 @@ namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// The leader compares the states of all servers, one round at a time. It names its commit index, which no
-/// follower has passed yet, so a comparison needs no log entry.
+/// follower has passed yet, so a comparison waits for no log entry.
 /// </summary>
 internal sealed class ReplicaComparisons(
-    ServerContext server, Members members, Followers followers, OwnReplica own, SnapshotInstalls installs)
+    ServerContext server, Members members, Followers followers, OwnReplica own, SnapshotInstalls installs,
+    DigestLog log)
 {
     private const int RequestsMax = 1024;
     private const int AttemptsMax = 3;
@@ -67,7 +68,7 @@ internal sealed class ReplicaComparisons(
             isUrgent |= follower.Replica == ReplicaState.Restored;
         }
 
-        return hasPeer && own.Schedule.IsDue(server.Now, isUrgent, _incomplete);
+        return (hasPeer || log.IsBehind) && own.Schedule.IsDue(server.Now, isUrgent, _incomplete);
     }
 
     private void Begin()
@@ -85,6 +86,7 @@ internal sealed class ReplicaComparisons(
             round.Ask.Index, [.. round.Digests.Keys.Select(id => Announce(round, vote, id))]);
         if (own.IsOutvoted)
             foreach (var follower in followers.All) installs.End(follower);
+        if (vote.Confirms(server.Id)) log.OnConfirmed(round.Ask.Index, round.Digests[server.Id]);
 
         var isComplete = !round.Digests.Values.Any(digest => digest.IsTemporary);
         _incomplete = isComplete ? 0 : _incomplete + 1;

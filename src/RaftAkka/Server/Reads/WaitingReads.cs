@@ -196,6 +196,8 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         if (server.MachineHealth.Suspension is { } suspension) return suspension;
         if (MeetsUnloadedState(read))
             return $"{server.Id} has not loaded its state yet: it waits for committed entries from a leader";
+        if (server.MachineHealth.IsUnchecked && read.Consistency == ReadConsistency.Stale)
+            return $"{server.Id} is replaying its log";
         if (server.View.Current.Leader == server.Id) return null;
         if (server.MachineHealth.IsImpaired)
             return server.MachineHealth.Problem ?? $"{server.Id} is restoring a snapshot";

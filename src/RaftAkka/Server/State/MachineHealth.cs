@@ -22,6 +22,9 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     /// <summary>The problem of a server that was outvoted; null for others.</summary>
     public string? Divergence { get; set; }
 
+    /// <summary>Whether the state has old entries that the <c>ReplayCheck</c> has yet to confirm.</summary>
+    public bool IsUnchecked { get; set; }
+
     /// <summary>The additional time that the state machine gets, because it may be waiting for a slow disk.</summary>
     public TimeSpan Allowance { get; set; }
 

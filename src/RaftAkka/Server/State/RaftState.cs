@@ -45,6 +45,9 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>What snapshot and log told at the start, before the machine has them.</summary>
     public (UInt128 StateStart, long LastLoss) Stored { get; set; }
 
+    /// <summary>The last digest that was appended to the log; null if none is known.</summary>
+    public LoggedDigest? LatestDigest { get; private set; }
+
     /// <summary>Null unless the data began with a restore from a backup target.</summary>
     public RestoreNote? Restored { get; set; }
 
@@ -62,7 +65,7 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     {
         Invariant.Holds(opened.HardState.Term >= opened.Last.Term, "the term on disk is at least that of the last entry");
 
-        (Disk, _hardState) = (opened.Disk, opened.HardState);
+        (Disk, _hardState, LatestDigest) = (opened.Disk, opened.HardState, opened.LatestDigest);
         Log = new ServerLog(new LogTerms(opened.Base, opened.Terms, opened.Last), cache);
         Log.Remember(opened.Tail);
         Ledger = new WriteLedger(opened.Last.Index);
@@ -81,6 +84,10 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>Writes appended entries to disk.</summary>
     public WriteTicket Write(LogSlice entries)
     {
+        for (var i = 0; i < entries.Count; i++)
+            if (entries[i].Kind == EntryKind.Digest)
+                LatestDigest = LoggedDigest.Decode(entries[i].Payload.Span) ?? LatestDigest;
+
         var write = Ledger.Submit(entries, clock.MonotonicClock);
         log.Tell(new WriteLog(write, HardState: null, entries));
         return write;

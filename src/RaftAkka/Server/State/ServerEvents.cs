@@ -175,6 +175,8 @@ internal sealed class ServerEvents(
 
     public void StateDiffers(string problem) => log.Error(LogId.StateDiverged, "{0}: {1}", Prefix, problem);
 
+    public void ReplayDiffers(string problem) => log.Error(LogId.ReplayRefused, "{0}: {1}", Prefix, problem);
+
     public void PeerDiffers(ComparedReplica peer, LogIndex index) => log.Error(
         LogId.StateDiverged, "{0}: the state of {1} has diverged: at index {2} it {3}. See 'raftakka status'.",
         Prefix, peer.Server, index, peer.Remark);

@@ -43,6 +43,8 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     /// <summary>The work that the applied entries have left to the storage.</summary>
     public BacklogMonitor Backlog { get; } = new(server);
 
+    public ReplayCheck Replay { get; } = new(server);
+
     /// <summary>Passes committed entries to the machine, up to the limit.</summary>
     public void Dispatch()
     {
@@ -50,10 +52,12 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         server.Times.OnCommitted(committed);
         if (server.MachineHealth.Divergence is not null) return;
 
-        while (DispatchedIndex < committed && _dispatchedBytes < DispatchedBytesMax && _read is null
+        if (_read is null) Replay.Prepare(DispatchedIndex);
+        var limit = Replay.Limit(DispatchedIndex, committed);
+        while (DispatchedIndex < limit && _dispatchedBytes < DispatchedBytesMax && _read is null
             && !Backlog.PausesApplying)
         {
-            var through = _capture is null ? committed : LogIndex.Min(committed, _capture.Ask.Index);
+            var through = _capture is null ? limit : LogIndex.Min(limit, _capture.Ask.Index);
             if (log.TryRead(DispatchedIndex.Next, through, SliceBytesMax) is { } entries)
             {
                 Dispatch(entries);
@@ -64,7 +68,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
             server.Parts.Log.Tell(new ReadLog(DispatchedIndex.Next, through, SliceBytesMax, _read));
         }
 
-        reads.OnDispatched(DispatchedIndex);
+        if (!server.MachineHealth.IsUnchecked) reads.OnDispatched(DispatchedIndex);
     }
 
     /// <summary>Passes a request for a digest to the machine, right after the entry that it names.</summary>
@@ -78,6 +82,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     public void OnOutvoted(string problem)
     {
         (server.MachineHealth.Divergence, _read) = (problem, null);
+        Replay.Cancel();
         server.Parts.Machine.Tell(SuspendMachine.Instance);
         reads.RefuseAhead();
     }
@@ -133,6 +138,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     public void ResumeFrom(LogIndex snapshot)
     {
         (DispatchedIndex, _read, _capture) = (snapshot, null, null);
+        Replay.Cancel();
 
         // The snapshot includes them, and a suspended machine never reports them as applied.
         _dispatched.Clear();
@@ -168,12 +174,14 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         _dispatched.Enqueue((DispatchedIndex, entries.RecordBytes));
         _dispatchedBytes += entries.RecordBytes;
         server.MachineHealth.OnDispatched();
+        Replay.OnDispatching();
         server.Parts.Machine.Tell(new ApplyEntries(entries, Awaited.TakeThrough(DispatchedIndex))
         {
             SharedLevel = server.View.SharedLevel,
             AreDurableHere = server.State.Ledger.Durable >= DispatchedIndex,
         });
         CaptureIfDue();
+        Replay.OnDispatched(DispatchedIndex);
     }
 
     private void CaptureIfDue()

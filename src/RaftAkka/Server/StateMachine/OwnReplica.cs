@@ -98,7 +98,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
         (_asked, Digest) = (ask, null);
         Schedule.OnComparison(server.Now);
         if (server.MachineHealth.Suspension is null) applier.Schedule(new CaptureDigest(ask));
-        else OnComputed(new DigestComputed(ask, Digest.None("its state machine is suspended")));
+        else AnswerAsSuspended(ask);
     }
 
     public void OnComputed(DigestComputed computed)
@@ -139,6 +139,24 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
                 break;
         }
     }
+
+    /// <summary>
+    /// Call when a replay has given another state than the logged digest. Nothing is stored: the snapshots
+    /// are sound, and the next start, perhaps of another release, checks again.
+    /// </summary>
+    public void OnContradicted(LogIndex index)
+    {
+        (State, ComparedIndex, Difference) = (ReplicaState.Outvoted, index, null);
+        if (server.Settings.Heals) Need = RepairNeed.Diverged;
+        var latest = LogIndex.Max(index, server.State.LatestDigest!.Of.Index);
+        var problem = RepairProblems.ContradictsLog(server.Id, index, latest);
+        server.Events.ReplayDiffers(problem);
+        applier.OnOutvoted(problem);
+        if (_asked is not null && Digest is null) AnswerAsSuspended(_asked);
+    }
+
+    private void AnswerAsSuspended(AskDigest ask) =>
+        OnComputed(new DigestComputed(ask, Digest.None("its state machine is suspended")));
 
     // Calendar time, because the history outlives the process.
     private IReadOnlyList<long> Count()

@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Server.StateMachine;
 
@@ -24,6 +25,16 @@ internal static class RepairProblems
     public static string HasDiverged(ServerId server, LogIndex index, string difference) =>
         $"The state of {server} has diverged: at index {index} it {difference}, and was outvoted. "
         + $"{Meanwhile} It repairs itself. Look for the cause in its memory and in the state machine.";
+
+    public static string ContradictsLog(ServerId server, LogIndex index, LogIndex latest) =>
+        $"{server} refuses its replay: the commands up to entry {index} now give another state than when "
+        + $"they were acknowledged. {Meanwhile} Its data is unchanged. If another server serves, this one "
+        + $"gets its state, at the latest with 'raftakka repair {server}'. Otherwise, if this release "
+        + "changes what a command does, start the previous release, wait until it serves, stop it in order, "
+        + "and upgrade again. If that refuses a restore, too, restore a time before the change. If the "
+        + "release is the same, Apply is not deterministic, or a query changes the state. To accept the new "
+        + $"state, start all servers with raft.healing.accept-replay-through = {latest}, or the highest "
+        + $"value that a server names ({nameof(RaftNodeSettings.AcceptReplayThrough)} in appsettings.json).";
 
     public static string IsRepeated(int times) =>
         $"It has diverged {times} times within an hour, so it no longer repairs itself.";

@@ -21,6 +21,8 @@ internal sealed class SnapshotKeeper(
     /// <summary>The maximum number of waiting requests for a snapshot. Further ones are refused, and may be repeated.</summary>
     public const int RequestsMax = 1024;
 
+    private const string Unchecked = "it is still replaying its log";
+
     private readonly SnapshotPolicy _policy = new(server.Settings);
     private readonly SnapshotVerification _verification = new();
     private readonly BackupRequests _backups = new();
@@ -50,6 +52,7 @@ internal sealed class SnapshotKeeper(
     public string? Obstacle =>
         replica.IsOutvoted ? $"its state {(replica.HasDiverged ? "has diverged" : "is lost")}, and waits for its repair"
         : _restoring > 0 ? "it is still restoring its state"
+        : server.MachineHealth.IsUnchecked ? Unchecked
         : null;
 
     /// <summary>The last entry that a snapshot can replace if the log fails to read it.</summary>
@@ -307,7 +310,10 @@ internal sealed class SnapshotKeeper(
     public void Take()
     {
         _policy.OnCapture(server.Now);
-        server.Parts.Machine.Tell(CaptureSnapshot.Instance);
+        if (server.MachineHealth.IsUnchecked)
+            server.Self.Tell(new SnapshotNotWritten(Unchecked, WasTried: false));
+        else
+            server.Parts.Machine.Tell(CaptureSnapshot.Instance);
     }
 
     private void Verify(StoredSnapshot snapshot) => server.Parts.Snapshots.Tell(new VerifySnapshot(snapshot));

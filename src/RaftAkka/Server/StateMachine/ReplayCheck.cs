@@ -1,0 +1,108 @@
+using Akka.Actor;
+using RaftAkka.Digests;
+using RaftAkka.Machine;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.StateMachine;
+
+/// <summary>What a server does after the digest of a replay.</summary>
+internal enum ReplayVerdict
+{
+    /// <summary>The digest was not for the present check.</summary>
+    None,
+
+    /// <summary>The state is the logged one, or nothing shows that it is not.</summary>
+    Continue,
+
+    /// <summary>The state differs, and an operator has accepted that.</summary>
+    Accepted,
+    Contradicted,
+}
+
+/// <summary>
+/// Compares a state that was computed from old entries with the digest that the log has of it. That finds a
+/// release which decides acknowledged commands differently, also if all servers run it.
+/// </summary>
+/// <remarks>
+/// It checks only the latest digest that it knows, because each costs a pass over the state. Until that check
+/// ends, the state must reach neither a client nor a snapshot. The previous release then still finds the
+/// data as it has left it.
+/// </remarks>
+internal sealed class ReplayCheck(ServerContext server)
+{
+    private LoggedDigest? _expected;
+    private AskDigest? _asked;
+    private bool _knowsEarlierDigests;
+
+    /// <summary>Call before entries are passed to the machine, unless some are being read for it.</summary>
+    public void Prepare(LogIndex dispatched)
+    {
+        if (server.MachineHealth.IsUnchecked && IsInLog(_expected)) return;
+
+        Cancel();
+        var latest = server.State.LatestDigest;
+        if (latest?.Of.Index > dispatched && IsInLog(latest)) _expected = latest;
+    }
+
+    /// <summary>The last of the committed entries that the machine may get now.</summary>
+    public LogIndex Limit(LogIndex dispatched, LogIndex committed)
+    {
+        // A digest follows the entries that it describes, so a server that catches up after its start could
+        // pass each one before it arrives. If all servers have restarted, nobody would outvote it. All their
+        // digests precede the entries of the present term.
+        _knowsEarlierDigests |= committed > dispatched && server.State.HasCommittedInTerm;
+        if (!_knowsEarlierDigests && server.Kinds.Own == StateKind.Application) return dispatched;
+
+        return _expected is null ? committed : LogIndex.Min(committed, _expected.Of.Index);
+    }
+
+    /// <summary>Call before the machine gets entries.</summary>
+    public void OnDispatching()
+    {
+        if (_expected is null || server.MachineHealth.IsUnchecked) return;
+
+        server.MachineHealth.IsUnchecked = true;
+        server.Parts.Machine.Tell(new EndPolls());
+    }
+
+    /// <summary>Call when the machine has got the entries up to an index.</summary>
+    public void OnDispatched(LogIndex through)
+    {
+        if (through != _expected?.Of.Index) return;
+
+        _asked = new AskDigest(server.Header, Round: 0, through);
+        server.Parts.Machine.Tell(new CaptureDigest(_asked) { RequiredFormat = _expected.Format });
+    }
+
+    /// <summary>Call when a snapshot replaces the state.</summary>
+    public void Cancel() => (_expected, _asked, server.MachineHealth.IsUnchecked) = (null, null, false);
+
+    public ReplayVerdict Judge(DigestComputed computed)
+    {
+        if (!ReferenceEquals(computed.Ask, _asked)) return ReplayVerdict.None;
+
+        var (digest, index) = (computed.Digest, computed.Ask.Index);
+        var isEqual = digest.Hash == _expected!.Hash;
+        Cancel();
+        if (isEqual || server.MachineHealth.Suspension is not null) return ReplayVerdict.Continue;
+        if (digest.HasHash && index.Value > server.Settings.AcceptReplayThrough)
+            return ReplayVerdict.Contradicted;
+
+        var reason = digest.HasHash
+            ? "the state differs from the logged digest, which raft.healing.accept-replay-through permits"
+            : $"the state cannot be compared with the logged digest: {digest.Problem}";
+        server.Events.Warn(
+            LogId.ReplayUnchecked,
+            $"it has applied the commands up to entry {index} from its log, and {reason}. If this release "
+            + "changes what a command does, results that clients have got may have changed.");
+        return digest.HasHash ? ReplayVerdict.Accepted : ReplayVerdict.Continue;
+    }
+
+    // Only disks that were reset lose a committed entry.
+    private bool IsInLog(LoggedDigest? digest) =>
+        digest is not null && server.State.Log.Terms.Holds(digest.Of);
+}
