@@ -64,7 +64,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Protocol.Tests"] = ". Entries Rules Membership Sessions",
         ["RaftAkka.Simulation"] = """
-            . Exhaustive Judging Scenarios Tests Cli Breaks Workloads Restoring Operating
+            . Exhaustive Judging Scenarios Tests Cli Breaks Workloads Releasing Restoring Operating
             """,
         ["RaftAkka.Processes"] = ". S3 Support",
         ["RaftAkka.Benchmarks"] = ". Counters Growth Heal Micro Scale Compare Peers State Watch",

@@ -102,6 +102,13 @@ internal sealed class SiteClient : IServers
         });
     }
 
+    /// <summary>Connects a new client, and returns the function that submits its calls.</summary>
+    public Action<ClientCall> Open(IReadOnlyList<string> seeds)
+    {
+        var (client, submissions) = Connect(seeds);
+        return call => _host.Run(() => submissions.Submit(call, () => client));
+    }
+
     public void End()
     {
         _host.Kill();

@@ -41,6 +41,9 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
     /// <summary>Its <c>raft.healing.replace-empty</c>, from the next start on.</summary>
     public bool ReplacesEmpty { get; set; } = site.Node.ReplacesEmpty;
 
+    /// <summary>Creates its state machine, from the next start on; null for the store.</summary>
+    public Func<IStateMachine>? Program { get; set; }
+
     /// <summary>The process that runs; null while there is none.</summary>
     public Host? Host { get; private set; }
 
@@ -150,7 +153,7 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
                 () => restore?.OpenLog(mounted) ?? mounted.Log.Mount(host), log,
                 () => mounted.Snapshots.Files.Keys.Any(SnapshotFileNames.IsAny)),
             Snapshots = () => new SnapshotStore(() => mounted.Snapshots.Mount(host)),
-            Machine = () => _store = new KeyValueMachine(),
+            Machine = Program ?? (() => _store = new KeyValueMachine()),
             Executor = new SimulatedExecutor(host),
             Peers = _ => new SitePeers(this, host),
             Discover = () => Task.FromResult(settings.Seeds),
