@@ -13,7 +13,8 @@ public sealed partial class KeyValueClient
     /// </summary>
     /// <remarks>
     /// What does not fit into the store's answer is read from the history afterwards. If that fails, the
-    /// call still succeeds, and the results that lack entries have <see cref="RangeResult.HasMore"/>.
+    /// call still succeeds, and the results that lack entries, or have counted too few keys, have
+    /// <see cref="RangeResult.HasMore"/>.
     /// </remarks>
     /// <param name="transaction">The transaction.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>
@@ -24,7 +25,10 @@ public sealed partial class KeyValueClient
         Transaction transaction, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check.Transaction(transaction);
-        return new TransactionCall(_raft, _reads, transaction, timeout, cancellationToken).RunAsync();
+        return FilteredCounts.AreIn(transaction)
+            ? FilteredCounts.CountAsync(
+                transaction, TransactAsync(FilteredCounts.KeysOf(transaction), timeout, cancellationToken))
+            : new TransactionCall(_raft, _reads, transaction, timeout, cancellationToken).RunAsync();
     }
 
     /// <summary>Reads the keys of a range, in one answer of up to 512 KiB.</summary>
@@ -36,6 +40,10 @@ public sealed partial class KeyValueClient
         RangeQuery query, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check.Range(query);
+        if (FilteredCounts.IsOne(query))
+            return await FilteredCounts.ReadAsync(this, query, timeout, cancellationToken)
+                .ConfigureAwait(false);
+
         var reply = await _raft.QueryAsync(Request.ReadRange(query), _reads, timeout, cancellationToken).ConfigureAwait(false);
         return ReplyReader.Range(Done(reply, "a range query")) ?? throw NoAnswerTo("a range query");
     }

@@ -68,7 +68,7 @@ internal static class TransactionRules
     };
 
     // Whether an operation at any depth matches. A nested transaction itself is none.
-    private static bool Has(Transaction transaction, Predicate<Operation> matches)
+    public static bool Has(Transaction transaction, Predicate<Operation> matches)
     {
         foreach (var operation in new BothBranches(transaction))
             if (operation is Operation.NestedOperation nested ? Has(nested.Transaction, matches) : matches(operation))

@@ -38,7 +38,10 @@ public sealed record DeleteRangeResult(long Deleted) : OperationResult
 /// The revision of the store. With it, further queries can read the same state (<see cref="RangeQuery.Revision"/>).
 /// </param>
 /// <param name="Entries">The entries in the requested order.</param>
-/// <param name="Count">The number of keys in the range, without filters and limits.</param>
+/// <param name="Count">
+/// With <see cref="RangeQuery.CountOnly"/>, the number of keys that pass the filters. Otherwise the number of
+/// all keys in the range, without filters and limits.
+/// </param>
 /// <param name="HasMore">Whether the limit or the maximum size of an answer left out entries.</param>
 public sealed record RangeResult(
     long Revision, IReadOnlyList<KeyValueEntry> Entries, long Count, bool HasMore) : OperationResult

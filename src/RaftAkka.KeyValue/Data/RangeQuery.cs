@@ -47,7 +47,10 @@ public sealed record RangeQuery(KeyRange Keys)
     /// <summary>Whether to leave out the values. They are then empty. Default: no.</summary>
     public bool KeysOnly { get; init; }
 
-    /// <summary>Whether to return only the number of keys, which is fast. Default: no.</summary>
+    /// <summary>
+    /// Whether to return only the number of keys. That is fast without filters. With a filter, the client
+    /// reads the keys that pass it, and counts those. Default: no.
+    /// </summary>
     public bool CountOnly { get; init; }
 
     /// <summary>Only keys that this revision or a later one created. Default: 0, all.</summary>
@@ -66,7 +69,9 @@ public sealed record RangeQuery(KeyRange Keys)
     internal bool ReadsBackwards => SortBy == RangeSort.Key && Descending;
 
     /// <summary>Whether the first entries of the answer are only known when all of the range were read.</summary>
-    internal bool ReadsAll => SortBy != RangeSort.Key || MinCreateRevision > 0 || MinModRevision > 0
+    internal bool ReadsAll => SortBy != RangeSort.Key || HasFilters;
+
+    internal bool HasFilters => MinCreateRevision > 0 || MinModRevision > 0
         || MaxCreateRevision < long.MaxValue || MaxModRevision < long.MaxValue;
 
     internal bool Accepts(KeyVersion version) =>

@@ -38,16 +38,14 @@ internal static class RangeCodec
 
     public static void Write(GrowingWriter writer, RangeQuery query)
     {
-        var hasFilters = query.MinCreateRevision > 0 || query.MinModRevision > 0
-            || query.MaxCreateRevision < long.MaxValue || query.MaxModRevision < long.MaxValue;
         Write(writer, query.Keys);
         writer.I64(query.Revision);
         writer.U32(query.Limit);
         writer.U8((byte)query.SortBy);
         writer.U8((byte)(
             (query.Descending ? Descending : 0) + (query.KeysOnly ? KeysOnly : 0) + (query.CountOnly ? CountOnly : 0)
-            + (hasFilters ? HasFilters : 0)));
-        if (!hasFilters) return;
+            + (query.HasFilters ? HasFilters : 0)));
+        if (!query.HasFilters) return;
 
         writer.I64(query.MinCreateRevision);
         writer.I64(query.MaxCreateRevision);

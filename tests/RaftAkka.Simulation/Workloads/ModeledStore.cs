@@ -78,7 +78,8 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         var query = requests.Query() with { Revision = user.Pick(0, Math.Max(0, Model.Revision - user.Random.Next(10))) };
         try
         {
-            Report(MatchesModel, _check.Answered(query, await new KeyValueClient(user.Client).RangeAsync(query)));
+            var answer = await new KeyValueClient(user.Client).RangeAsync(query);
+            Report(MatchesModel, _check.Answered(query, answer, countsFiltered: true));
         }
         catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
         {

@@ -38,8 +38,9 @@ internal sealed class ModelCheck
     }
 
     /// <summary>Compares the answer to a query with the model's state at that revision.</summary>
-    public string? Answered(RangeQuery query, RangeResult answer) =>
-        Compare("a range", Model.Read(query, query.Revision == 0 ? answer.Revision : query.Revision), Show(answer));
+    public string? Answered(RangeQuery query, RangeResult answer, bool countsFiltered = false) => Compare(
+        "a range", Model.Read(query, query.Revision == 0 ? answer.Revision : query.Revision, countsFiltered),
+        Show(answer));
 
     private string? CompareState(IStateMachine machine)
     {

@@ -31,7 +31,8 @@ internal static class ModelRules
         _ => difference < 0,
     };
 
-    public static string Read(RangeQuery query, State state)
+    // The machine counts the whole range, as etcd does. Only the .NET client counts what passes the filters.
+    public static string Read(RangeQuery query, State state, bool countsFiltered = false)
     {
         var all = In(query.Keys, state).ToList();
         var found = all.Where(entry =>
@@ -49,7 +50,8 @@ internal static class ModelRules
             ? found.OrderByDescending(SortKey, StringComparer.Ordinal) : found.OrderBy(SortKey, StringComparer.Ordinal);
         var page = sorted.Take(query.CountOnly ? 0 : query.Limit).ToList();
         return Show(
-            all.Count, hasMore: !query.CountOnly && page.Count < found.Count,
+            countsFiltered && query.CountOnly ? found.Count : all.Count,
+            hasMore: !query.CountOnly && page.Count < found.Count,
             page.Select(entry => (entry.Key, query.KeysOnly ? "" : entry.Value.Value, entry.Value.Version)));
     }
 

@@ -69,7 +69,8 @@ internal sealed class StoreModel
         return $"{Revision}";
     }
 
-    public string Read(RangeQuery query, long revision) => ModelRules.Read(query, _states[(int)revision]);
+    public string Read(RangeQuery query, long revision, bool countsFiltered = false) =>
+        ModelRules.Read(query, _states[(int)revision], countsFiltered);
 
     public bool IsFullFor(long growth, bool isPermanent = false) =>
         growth > 0 && Memory + growth > (isPermanent ? MemoryLimit : MemoryLimit * 17 / 16);
