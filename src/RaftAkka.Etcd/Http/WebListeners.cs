@@ -50,9 +50,17 @@ internal sealed record WebListeners(
             return null;
         }
 
-        var connection = connections.Create(socket);
-        connection.ConnectionClosed.UnsafeRegister(_ => Places.Release(host), null);
-        return connection;
+        try
+        {
+            var connection = connections.Create(socket);
+            connection.ConnectionClosed.UnsafeRegister(_ => Places.Release(host), null);
+            return connection;
+        }
+        catch
+        {
+            Places.Release(host);
+            throw;
+        }
     }
 
     private sealed class Listener(Socket listening, WebListeners limits) : IConnectionListener
@@ -81,22 +89,23 @@ internal sealed record WebListeners(
                 {
                     socket = await listening.AcceptAsync(cancellationToken);
                     if (limits.Admit(socket, _connections) is { } connection) return connection;
+
+                    socket.Dispose();
                 }
-                catch (SocketException e) when (e.SocketErrorCode == SocketError.TooManyOpenSockets)
+                catch (SocketException e) when (e.SocketErrorCode != SocketError.TooManyOpenSockets)
                 {
+                    // The client has already closed the connection, or the server stops.
+                    socket?.Dispose();
+                }
+                catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+                {
+                    // Kestrel would never call again, and the port would stay open without an answer.
+                    socket?.Dispose();
+                    if (_isUnbound) break;
+
                     limits.Warnings?.Warn(IPAddress.Any, FileReserve.AcceptFailure(e));
                     await Task.Delay(RetryDelay, cancellationToken);
                 }
-                catch (SocketException)
-                {
-                    // The client has already closed the connection, or the server stops.
-                }
-                catch (ObjectDisposedException)
-                {
-                    return null;
-                }
-
-                socket?.Dispose();
             }
 
             return null;
