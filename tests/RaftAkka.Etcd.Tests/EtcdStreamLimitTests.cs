@@ -64,6 +64,27 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Streams_that_are_not_read_leave_the_window_of_their_connection_open()
+    {
+        var watcher = """{"create_request":{"key":"YQ=="}}""";
+        var watchers = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(watcher, 490)));
+        await ConnectAsync(window: 0);
+
+        // Each stream nearly fills its own window. Kestrel ends a connection that exceeds the shared one.
+        for (var stream = 0; stream < 16; stream++)
+        {
+            await SendAsync(Request("/v3/watch", largeHeaders: 0, end: 0));
+            for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, watchers));
+        }
+
+        var put = Request("/v3/kv/put", largeHeaders: 0, end: 0);
+        await SendAsync([.. put, .. Frame(Data, EndStream, [.. """{"key":"Yg=="}"""u8])]);
+        await ReceiveAsync(Headers);
+
+        Assert.Equal(1, await _cluster.Connect().CountAsync("b"));
+    }
+
+    [Fact]
     public async Task A_few_trailers_in_each_request_cost_nothing()
     {
         await ConnectAsync(window: 1 << 20);

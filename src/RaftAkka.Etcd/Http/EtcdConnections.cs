@@ -64,7 +64,10 @@ internal sealed class EtcdConnections(
         kestrel.Limits.Http2.MaxStreamsPerConnection =
             (int)Math.Min(10_000, MemoryPlan.ProcessHeap / (512 * 1024));
 
-        kestrel.Limits.Http2.InitialConnectionWindowSize = 512 * 1024;
+        // Kestrel reopens a connection's window only as requests are read, so with a small one, a few streams
+        // that wait for their reader would stall all calls. Only each stream has a window then, and
+        // ConnectionBuffers limits the unread requests of all.
+        kestrel.Limits.Http2.InitialConnectionWindowSize = int.MaxValue;
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
         kestrel.Limits.Http2.KeepAlivePingTimeout = TimeSpan.FromMinutes(1);
