@@ -35,6 +35,9 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     /// <summary>The bytes that calls, streams and watchers hold.</summary>
     public long MemoryUsed => backend.Memory.Used;
 
+    /// <summary>The number of leases that it renews for its connections.</summary>
+    public int RenewedLeases => backend.Leases.Count;
+
     /// <summary>Finds out where to listen, and that it is possible.</summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>

@@ -58,8 +58,10 @@ public class EndpointCluster : IAsyncLifetime
     internal RaftClient Raft => _hosts[0]!.Services.GetRequiredService<RaftClient>();
 
     /// <summary>The bytes that the calls of the first endpoint hold.</summary>
-    internal long MemoryUsed => _hosts[0]!.Services.GetServices<IHostedService>()
-        .OfType<EtcdHosting.HostedEndpoint>().Single().Endpoint!.MemoryUsed;
+    internal long MemoryUsed => FirstEndpoint.MemoryUsed;
+
+    internal EtcdEndpoint FirstEndpoint => _hosts[0]!.Services.GetServices<IHostedService>()
+        .OfType<EtcdHosting.HostedEndpoint>().Single().Endpoint!;
 
     private CertificateDirectory Certificates => new(_directory, TimeProvider.System);
 

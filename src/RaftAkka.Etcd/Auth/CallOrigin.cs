@@ -16,6 +16,9 @@ internal sealed class CallOrigin(IPAddress host)
     /// <summary>The common name of that certificate, which is the user of calls without a token.</summary>
     public string? CommonName { get; init; }
 
+    /// <summary>Canceled when it has closed the connection, or has gone.</summary>
+    public CancellationToken Closed { get; init; }
+
     public bool HasSentWrongPassword { get; set; }
 
     // GetNameInfo would fall back to other parts of the name.

@@ -53,6 +53,7 @@ internal sealed class Backend : IAsyncDisposable
             || tls is not null && (tls.HasSecret || (group.Access ?? tls.Access).HasPolicy);
         (Alarms, Urls) = (new Alarms(Records, group, Member), new ClientUrls(this));
         Jump = new RevisionJump(this, group);
+        Leases = new ConnectionLeases(options.LockRenewalInterval, Stopping);
         (System, Server, MemberMetrics) = (system, server, new MemberMetrics(system, server, Member));
         _plan = RaftHost.Of(system).Memory;
         var (calls, renewals) = options.SharesOf(_plan.Heap);
@@ -98,6 +99,8 @@ internal sealed class Backend : IAsyncDisposable
     public ClientUrls Urls { get; }
 
     public RevisionJump Jump { get; }
+
+    public ConnectionLeases Leases { get; }
 
     public CallMetrics CallMetrics { get; } = new();
 

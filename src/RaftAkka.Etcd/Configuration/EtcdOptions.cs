@@ -94,6 +94,9 @@ public sealed partial class EtcdOptions
     /// <summary>Whether the endpoint makes its first calls itself, to compile their code.</summary>
     internal bool WarmsUp { get; set; }
 
+    /// <summary>How often the endpoint renews the lease of a lock whose caller has named none.</summary>
+    internal TimeSpan LockRenewalInterval { get; set; } = TimeSpan.FromSeconds(10);
+
     internal string MinorVersion => $"{Version[..Version.LastIndexOf('.')]}.0";
 
     internal int Connections =>

@@ -147,6 +147,7 @@ internal sealed class EtcdConnections(
         {
             Grant = rules?.GrantOf(certificate!).At(() => KeyValuePolicy.Instance),
             CommonName = rules is null ? null : CallOrigin.CommonNameOf(certificate!),
+            Closed = connection.Features.GetRequiredFeature<HalfClose>().Closed,
         });
         return next(connection);
     }

@@ -15,8 +15,6 @@ namespace RaftAkka.Etcd.Services;
 /// </summary>
 internal sealed class LockLine(ByteString name, EndpointCall call)
 {
-    private static readonly TimeSpan DefaultTimeToLive = TimeSpan.FromSeconds(60);
-
     private readonly byte[] _prefix = [.. name.Span, (byte)'/'];
 
     public KeyRange Keys => KeyRange.Prefix(_prefix);
@@ -33,14 +31,16 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         holder.Store.RangeAsync(Oldest, ReadConsistency.Linearizable, stop);
 
     /// <summary>Joins the line, or keeps the lease's place in it, and waits until it is the first.</summary>
-    /// <param name="lease">The lease; 0 for a new one of a minute.</param>
+    /// <param name="lease">The lease; 0 for a new one, which lasts while the connection does.</param>
     /// <param name="value">The value of the key.</param>
     /// <param name="stop">Ends the wait, and leaves the line.</param>
     /// <returns>The own key, or null if it was deleted meanwhile; and the store's revision.</returns>
     public async Task<(KeyValueEntry? Own, long Revision)> AcquireAsync(
         long lease, ByteString value, CancellationToken stop)
     {
-        if (lease == 0) lease = (await call.Store.GrantAsync(LeaseId.None, DefaultTimeToLive, stop)).Id.Value;
+        var lacksLease = lease == 0;
+        if (lacksLease)
+            lease = (await call.Store.GrantAsync(LeaseId.None, ConnectionLeases.TimeToLive, stop)).Id.Value;
         byte[] key = [.. _prefix, .. Encoding.ASCII.GetBytes(Hexadecimal(lease))];
         var (put, get) = (Operation.Put(key, value.Memory, new LeaseId(lease)), Operation.Get(key));
         var join = new Transaction
@@ -54,11 +54,18 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         var joined =
             await call.Store.TransactAsync(join, ReadConsistency.Linearizable, CancellationToken.None);
         var own = ((RangeResult)joined.Results[^2]).Entry!;
-        if (((RangeResult)joined.Results[^1]).Entry!.CreateRevision == own.CreateRevision)
-            return (own, joined.Revision);
+        var isFirst = ((RangeResult)joined.Results[^1]).Entry!.CreateRevision == own.CreateRevision;
+
+        // With the endpoint's rights, because the caller's may end.
+        var store = new EtcdStore(call.Backend.Client) { LeasePrefix = call.Store.LeasePrefix };
+        if (lacksLease) _ = call.Backend.Leases.KeepAsync(store, own.Lease, call.Caller.Origin.Closed);
+
+        // A caller that has given up, and knows neither its key nor its lease, could never unlock.
+        if (isFirst && !(lacksLease && stop.IsCancellationRequested)) return (own, joined.Revision);
 
         try
         {
+            stop.ThrowIfCancellationRequested();
             using var need = call.Caller.Lasting?.Need(
                 rights => rights.Permit(Roles.Command, Request.Transact(join, Dialect.Etcd)));
             return await WaitAsync(own, stop);
@@ -67,10 +74,7 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         {
             var leave =
                 new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
-
-            // With the endpoint's rights, because the caller's may have ended.
-            await new EtcdStore(call.Backend.Client)
-                .TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
+            await store.TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
             throw;
         }
     }
