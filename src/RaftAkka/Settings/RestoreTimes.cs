@@ -13,10 +13,13 @@ internal static partial class RestoreTimes
     public const string Expected =
         "latest, or a time with its zone, such as 2026-03-01T12:00:00Z, or a position from 'backups list'";
 
-    // As HTTP, date(1) and git write a time, after their zone has become an offset.
-    private static readonly string[] WithMonthNames =
+    // As HTTP, git, date(1) in three locales, systemd and a browser write a time, after their zone has become
+    // an offset.
+    private static readonly string[] WithNames =
     [
-        "ddd, d MMM yyyy HH:mm:ss zzz", "ddd MMM d HH:mm:ss zzz yyyy", "ddd MMM d HH:mm:ss yyyy zzz",
+        "ddd, d MMM yyyy HH:mm:ss zzz", "ddd MMM d HH:mm:ss yyyy zzz", "ddd MMM d HH:mm:ss zzz yyyy",
+        "ddd MMM d h:mm:ss tt zzz yyyy", "ddd d MMM yyyy h:mm:ss tt zzz", "ddd d MMM HH:mm:ss zzz yyyy",
+        "ddd yyyy-MM-dd HH:mm:ss zzz", "d MMM yyyy, HH:mm:ss zzz",
     ];
 
     /// <returns>Null if invalid. A time needs its zone, because servers and operators differ.</returns>
@@ -25,17 +28,17 @@ internal static partial class RestoreTimes
         var tidy = Tidy(text);
         if (tidy == "LATEST") return new RestoreGoal.Latest();
 
-        var time = YearFirst(tidy) ?? WithMonthName(tidy);
+        var time = YearFirst(tidy) ?? WithName(tidy);
         return time is { } moment ? new RestoreGoal.Time(moment) : RestoreGoal.Position.Parse(text);
     }
 
-    /// <summary>What is wrong with an invalid text, as a sentence after a space; empty if unknown.</summary>
+    /// <summary>What is wrong with an invalid text, as a sentence after a space.</summary>
     public static string FaultOf(string text) => Spelling().Match(Tidy(text)).Groups switch
     {
         _ when Quotes.NoteOn(text) is not "" and var quoted => quoted,
         _ when text.Contains('@', StringComparison.Ordinal) =>
             " A position is GROUP/HISTORY@INDEX, once for each group, with commas between them.",
-        [{ Success: false }, ..] => "",
+        [{ Success: false }, ..] => " Write the year first, and end with Z for UTC, or with an offset.",
         var parts when !parts["hour"].Success => " It has no time of day.",
         var parts when parts["zone"].Length == 0 =>
             " It has no zone: add Z for UTC, or an offset such as +01:00.",
@@ -67,10 +70,10 @@ internal static partial class RestoreTimes
             ["yyyy-M-d H:mm:ss.fffffff zzz"]);
     }
 
-    private static DateTimeOffset? WithMonthName(string text) => Parse(
+    private static DateTimeOffset? WithName(string text) => Parse(
         text.Replace("UTC", "+00:00", StringComparison.Ordinal)
             .Replace("GMT", "+00:00", StringComparison.Ordinal),
-        WithMonthNames);
+        WithNames);
 
     private static DateTimeOffset? Parse(string text, string[] formats) => DateTimeOffset.TryParseExact(
         text, formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
