@@ -139,7 +139,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
             var isValid = record switch
             {
                 RawEvent next => next.Offset > offset && (offset = next.Offset) <= Gaps.OffsetMax
-                    && next is { SequenceNr: > 0, Timestamp.Kind: DateTimeKind.Utc }
+                    && next.SequenceNr > 0
                     && next.Tags.All(tag => tag is not null),
                 RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
                 RawAggregate aggregate => aggregate.Keys.All(key => key is not null),
@@ -153,8 +153,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
             if (!isValid)
                 throw new InvalidDataException(
                     $"In the source, {record} is invalid: offsets must rise from 1 and end by 2^53 - 2^48, "
-                    + "sequence numbers be positive, tags be texts, and the times of events be UTC. Correct "
-                    + "it there.");
+                    + "sequence numbers be positive, and tags be texts. Correct it there.");
 
             if (!(record is RawEvent stored ? TryTake(demands, stored) : others.Add($"{record}")))
                 throw new InvalidDataException($"In the source, {record} occurs twice. Correct it there.");

@@ -45,7 +45,8 @@ internal abstract record RawRecord
 
 /// <summary>An event. <c>Manifest</c> is its serializer's, and the timestamp is in UTC.</summary>
 internal sealed record RawEvent(
-    long Offset, string PersistenceId, long SequenceNr, DateTime Timestamp, string Writer, string[] Tags,
+    long Offset, string PersistenceId, long SequenceNr,
+    [property: JsonConverter(typeof(UtcTimeConverter))] DateTime Timestamp, string Writer, string[] Tags,
     string AdapterManifest, int SerializerId, string Manifest, byte[] Payload) : RawRecord
 {
     /// <summary>The id of the command whose last event this is. Only a copy reads it.</summary>

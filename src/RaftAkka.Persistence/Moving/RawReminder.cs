@@ -8,9 +8,11 @@ namespace RaftAkka.Persistence.Moving;
 
 /// <summary>A reminder: see <see cref="StoredReminder"/>. JSON's numbers cannot hold its token.</summary>
 internal sealed record RawReminder(
-    string Recipient, string Key, string Token, DateTime Due, TimeSpan? Interval, int Attempts,
-    DateTime? LastAttempt, DateTime NextAttempt, string? PersistenceId, int SerializerId, string Manifest,
-    byte[] Payload) : RawRecord
+    string Recipient, string Key, string Token,
+    [property: JsonConverter(typeof(UtcTimeConverter))] DateTime Due, TimeSpan? Interval, int Attempts,
+    [property: JsonConverter(typeof(UtcTimeConverter))] DateTime? LastAttempt,
+    [property: JsonConverter(typeof(UtcTimeConverter))] DateTime NextAttempt,
+    string? PersistenceId, int SerializerId, string Manifest, byte[] Payload) : RawRecord
 {
     /// <summary>Null if the message has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -65,8 +67,8 @@ internal sealed record RawReminder(
         var edit = ReminderEdit.Encode([new ReminderEdit(ReminderAction.Import, stored)]);
         ReminderEdit.ReadAll(edit);
         return Of(stored).ToJson().AsSpan().SequenceEqual(ToJson()) ? edit : throw new InvalidDataException(
-            "Its token needs 16 hexadecimal digits, its idempotency key 32, its times UTC, and its interval "
-            + "a length. Correct it.");
+            "Its token needs 16 hexadecimal digits, its idempotency key 32, and its interval a length. "
+            + "Correct it.");
     }
 
     // A copy tells records apart by this text, so the quotes in names are escaped.
@@ -80,7 +82,9 @@ internal sealed record RawReminder(
 }
 
 /// <summary>The failures of a message: see <see cref="MessageStatus"/>.</summary>
-internal sealed record RawStatus(int Failures, string Error, DateTime ErrorTime, bool IsParked)
+internal sealed record RawStatus(
+    int Failures, string Error, [property: JsonConverter(typeof(UtcTimeConverter))] DateTime ErrorTime,
+    bool IsParked)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int ParkedAtErase { get; init; }
