@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Text;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
@@ -47,6 +48,16 @@ public sealed class ClientVerbTests
         var file = ClientFile.Load(new ClientTarget([], folder["n1.conf"], Cluster: null, Timeout: null));
 
         Assert.Equal([expected], file.Settings.Seeds);
+    }
+
+    [Fact]
+    public void One_option_takes_several_seeds()
+    {
+        var seeds = new Option<string[]>("--seed") { CustomParser = Cli.Parse.Seeds };
+
+        var result = new Command("get") { seeds }.Parse(["--seed", "a:1,B:2", "--seed", " c:3 "]);
+
+        Assert.Equal(["a:1", "b:2", "c:3"], result.GetRequiredValue(seeds));
     }
 
     [Fact]

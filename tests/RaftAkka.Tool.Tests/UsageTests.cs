@@ -15,6 +15,8 @@ public sealed class UsageTests
     [InlineData("get k extra --seed h:1", "'extra'")]
     [InlineData("get k --sed h:1", "'--sed'")]
     [InlineData("get k --seed nothing", "invalid server address 'nothing': it has no port")]
+    [InlineData("get k --seed h:1,nothing", "invalid server address 'nothing': it has no port")]
+    [InlineData("member add n1 a:1,b:2 --seed h:1", "invalid server address 'a:1,b:2'")]
     [InlineData("get k --seed h:0", "invalid server address 'h:0'")]
     [InlineData("get k --seed h:65536", "invalid server address 'h:65536'")]
     [InlineData("get k --seed :1", "invalid server address ':1'")]

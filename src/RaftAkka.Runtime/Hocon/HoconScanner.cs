@@ -27,7 +27,12 @@ internal sealed class HoconScanner(string file, string text)
     public bool IsAtUnquoted => Next is not (End or '\n') && !IsSpace(Next)
         && !Reserved.Contains(Next, StringComparison.Ordinal) && !IsAt("//") && !IsAt("+=");
 
-    public HoconException Mistake(string message) => new(Origin, message);
+    // An editor shows a line break where HOCON has only a space, so any mistake may follow from it.
+    public HoconException Mistake(string message) => new(
+        Origin,
+        text.AsSpan().Count('\r') > text.AsSpan().Count("\r\n")
+            ? $"{message} A line of this file ends with CR alone. Save it with LF or CRLF line ends."
+            : message);
 
     public bool IsAt(string sign) => text.AsSpan(_at).StartsWith(sign, StringComparison.Ordinal);
 
@@ -125,8 +130,7 @@ internal sealed class HoconScanner(string file, string text)
         var comment = rest.IndexOf('\n') is >= 0 and var length ? rest[..length] : rest;
 
         // An editor shows the text after a CR as a line of its own, but HOCON would drop it.
-        if (comment.TrimEnd().Contains('\r'))
-            throw Mistake("A comment ends with CR alone. Save the file with LF or CRLF line ends.");
+        if (comment.TrimEnd().Contains('\r')) throw Mistake("This comment hides the text after it.");
         _at += comment.IndexOf('\0') is >= 0 and var zero ? zero : comment.Length;
     }
 

@@ -60,7 +60,7 @@ internal static class Parse
         var isSize = Units.TryBytes(text, out var bytes);
         if (isSize && bytes >= least && bytes <= most) return bytes;
         result.AddError($"invalid {what} '{text}': expected " + (
-            !isSize ? $"a number of bytes, or a number and a unit ({Units.OfSizes})."
+            !isSize ? $"a number of bytes, or a number and a unit ({Units.OfSizes}).{Units.NoteOn(text)}"
             : bytes < least ? $"at least {Units.Bytes(least)}."
             : $"at most {Units.Bytes(most)}."));
         return null;
@@ -75,25 +75,33 @@ internal static class Parse
         return default;
     }
 
-    public static string[] Addresses(ArgumentResult result)
-    {
-        foreach (var token in result.Tokens)
-        {
-            if (AddressRules.Mistake(token.Value) is { } mistake)
-                result.AddError($"invalid server address '{token.Value}': it {mistake}");
-        }
-        return [.. result.Tokens.Select(token => Protocol.Membership.Addresses.Canonical(token.Value))];
-    }
+    /// <summary>Each value may have several addresses, with commas between them.</summary>
+    public static string[] Seeds(ArgumentResult result) =>
+    [
+        .. result.Tokens
+            .SelectMany(token => ServerList.Split([token.Value]).DefaultIfEmpty(token.Value))
+            .Select(address => Address(result, address)),
+    ];
+
+    public static string[] Addresses(ArgumentResult result) =>
+        [.. result.Tokens.Select(token => Address(result, token.Value.Trim()))];
 
     public static string? Address(ArgumentResult result) => Addresses(result)[0];
 
     /// <summary>An address to listen on; it may be a wildcard.</summary>
     public static string? ListenAddress(ArgumentResult result)
     {
-        var text = result.Tokens[0].Value;
+        var text = result.Tokens[0].Value.Trim();
         if (AddressRules.MistakeOfForm(text) is not { } mistake) return text;
         result.AddError($"invalid listen address '{text}': it {mistake}");
         return null;
+    }
+
+    private static string Address(ArgumentResult result, string text)
+    {
+        if (AddressRules.Mistake(text) is { } mistake)
+            result.AddError($"invalid server address '{text}': it {mistake}");
+        return Protocol.Membership.Addresses.Canonical(text);
     }
 
     private static TimeSpan? Duration(ArgumentResult result, int daysMax)
@@ -103,7 +111,8 @@ internal static class Parse
         if (time >= TimeSpan.FromMilliseconds(1) && time <= TimeSpan.FromDays(daysMax)) return time;
         result.AddError($"invalid duration '{text}': expected " + (isDuration
             ? $"1ms to {daysMax}d."
-            : "a positive number with a unit, such as 500ms, 5s or 2m, or a number of seconds."));
+            : "a positive number with a unit, such as 500ms, 5s or 2m, or a number of seconds.")
+            + Units.NoteOn(text));
         return null;
     }
 

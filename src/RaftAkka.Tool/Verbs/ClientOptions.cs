@@ -22,7 +22,7 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
             + "addresses.",
         HelpName = "HOST:PORT",
         Arity = ArgumentArity.OneOrMore,
-        CustomParser = Parse.Addresses,
+        CustomParser = Parse.Seeds,
     };
 
     private readonly Option<string?> _config = new("--config")

@@ -32,6 +32,7 @@ internal static class AddressRules
             "has a bracket of a list as a part of its value. In an environment variable or an argument, "
             + "write addresses without brackets and quotes, and with commas between them.",
         _ when address.Any(Quotes.IsQuote) => Quotes.Mistake,
+        _ when address != address.Trim() => "begins or ends with white space. Remove it.",
         var mistake => mistake,
     };
 

@@ -318,7 +318,7 @@ internal sealed class SettingReader
     private T Wrong<T>(string key, string found, string expected, T defaultValue)
     {
         var text = Find(key) is { } value && IsText(value) ? Trimmed(value) : null;
-        Refuse(key, $"is {found}. Expected {expected}.{Quotes.NoteOn(text)}");
+        Refuse(key, $"is {found}. Expected {expected}.{Units.NoteOn(text)}");
         return defaultValue;
     }
 

@@ -10,7 +10,7 @@ namespace RaftAkka.Settings;
 internal static partial class Units
 {
     public const string OfBooleans = "on or off (or true, false, yes, no)";
-    public const string OfDurations = "ms, s, m, h";
+    public const string OfDurations = "ms, s, m, h, d";
     public const string OfSizes = "B, KiB, MiB, GiB, kB, MB, GB";
 
     private const int LengthMax = 100;
@@ -37,12 +37,12 @@ internal static partial class Units
     /// <summary>Reads <c>90 s</c>, <c>1.5 minutes</c>, <c>1m30s</c> or <c>00:01:30</c>.</summary>
     /// <param name="text">The text.</param>
     /// <param name="duration">The duration, which is not negative.</param>
-    /// <param name="defaultUnit">The unit of a bare number; by default such a number is refused.</param>
+    /// <param name="defaultUnit">The unit of a bare number; by default only 0 needs none.</param>
     public static bool TryDuration(
         string text, [NotNullWhen(true)] out TimeSpan? duration, string defaultUnit = "")
     {
         var terms = Terms(Clock().Replace(text.Trim(), "0${d}d ${h}h ${m}m ${s}s"));
-        if (terms is [(var number, "")]) terms = [(number, defaultUnit)];
+        if (terms is [(var number, "")]) terms = [(number, number == "0" ? "s" : defaultUnit)];
 
         var ticks = terms.Aggregate(
             (decimal?)0, (sum, term) => sum + Product(term.Number, TicksOf(term.Unit), TicksMax));
@@ -71,8 +71,24 @@ internal static partial class Units
             && int.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number);
     }
 
+    /// <summary>Sentences for the end of an invalid value's refusal; empty without a known cause.</summary>
+    public static string NoteOn(string? text) => text?.Trim() switch
+    {
+        null => "",
+        var size when AmbiguousSize().IsMatch(size) && !TryBytes(size, out _) =>
+            " In this case of letters, the unit is ambiguous: write KiB, MiB or GiB for powers of two, and "
+            + "kB, MB or GB for powers of ten.",
+        ['P', 'T' or (>= '0' and <= '9'), ..] =>
+            " ISO 8601 is not read: write 30 d for P30D, or 5 m for PT5M.",
+        var number when Grouped().IsMatch(number) => " Write a number without separators between its digits.",
+        _ => Quotes.NoteOn(text),
+    };
+
     public static string Duration(TimeSpan duration)
     {
+        if (duration.Days > 1 && duration.Ticks % TimeSpan.TicksPerDay == 0)
+            return string.Create(CultureInfo.InvariantCulture, $"{duration.Days} d");
+
         var milliseconds = duration.TotalMilliseconds;
         return milliseconds % 1_000 == 0 && milliseconds != 0
             ? string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1_000} s")
@@ -113,6 +129,7 @@ internal static partial class Units
         "m" or "min" or "mins" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
         "h" or "hr" or "hrs" or "hour" or "hours" => TimeSpan.TicksPerHour,
         "d" or "day" or "days" => TimeSpan.TicksPerDay,
+        "w" or "week" or "weeks" => 7 * TimeSpan.TicksPerDay,
         _ => null,
     };
 
@@ -139,6 +156,12 @@ internal static partial class Units
 
     [GeneratedRegex($"^(?>{Term})+$")]
     private static partial Regex Sum();
+
+    [GeneratedRegex(@"^[0-9.]+\s*[kKmMgGtT][bB]$")]
+    private static partial Regex AmbiguousSize();
+
+    [GeneratedRegex(@"^[0-9]{1,3}([,._'\s][0-9]{3})+$")]
+    private static partial Regex Grouped();
 
     // TimeSpan.Parse would read 24:00:00 as 24 days.
     [GeneratedRegex(@"^((?<d>[0-9]+)[.:])?(?<h>[0-9]+):(?<m>[0-5]?[0-9]):(?<s>[0-5]?[0-9](\.[0-9]+)?)$")]

@@ -63,6 +63,7 @@ public sealed class HoconLoaderTests
     [InlineData("\na = \"C:\\users\"", "backslash")]
     [InlineData("\na = caf\uFFFD", "UTF-8")]
     [InlineData("\n# comment\ra = 1\r", "CR alone")]
+    [InlineData("\na = 1\rb = 2\r", "CR alone")]
     [InlineData("\na = ${HOST:-b}", "For a default")]
     [InlineData("a = ${b}\nb = ${a}", "refers to itself")]
     [InlineData("\na { b = ${a} }", "refers to itself")]

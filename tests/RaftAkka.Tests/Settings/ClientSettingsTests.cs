@@ -73,6 +73,10 @@ public sealed class ClientSettingsTests
     }
 
     [Fact]
+    public void White_space_at_the_end_of_an_address_is_named() =>
+        Assert.Contains("white space", AddressRules.Mistake("host:4051 "), StringComparison.Ordinal);
+
+    [Fact]
     public void Seeds_are_compared_in_canonical_form() => Assert.Contains(
         "raft.client.seeds has the address \"[::1]:1\" 2 times.",
         Written.MistakeIn(() => Written.Client(seeds: "client.seeds = [\"[::1]:1\", \"[0:0::1]:1\"]")), StringComparison.Ordinal);

@@ -124,7 +124,10 @@ public sealed class NodeSettingsTests
         Assert.Contains(expected, Written.MistakeIn(() => Written.Node(line)), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("heartbeat-interval = 50", "'50'. Expected a number and a unit (ms, s, m, h), like 50 ms.")]
+    [InlineData("heartbeat-interval = 50", "'50'. Expected a number and a unit (ms, s, m, h, d), like 50 ms.")]
+    [InlineData("backup.retention = P30D", "like 7 d. ISO 8601 is not read: write 30 d for P30D")]
+    [InlineData("cache-bytes-max = 512mb", "In this case of letters, the unit is ambiguous")]
+    [InlineData("snapshots.every-entries = \"250,000\"", "without separators")]
     [InlineData("heartbeat-interval = -50 ms", "'-50 ms'. Expected a number")]
     [InlineData("heartbeat-interval = 50 parsecs", "'50 parsecs'. Expected a number")]
     [InlineData("heartbeat-interval = 1.2.3 s", "'1.2.3 s'. Expected a number")]

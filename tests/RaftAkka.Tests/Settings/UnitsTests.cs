@@ -15,6 +15,7 @@ public sealed class UnitsTests
     [InlineData("90s|90 sec|1.5 minutes|1m30s|1 min 30 s|00:01:30|9e4 ms|90000000us|9e10 nanos", 90d)]
     [InlineData("90S|1.5 Minutes|1.5 MIN|1m30S|90000 MS", 90d)]
     [InlineData("1d|1 day|24 hours|24:00:00|1.00:00:00|1440m", 86_400d)]
+    [InlineData("2 weeks|2w|1 week 7 d", 1_209_600d), InlineData("0|0 s| 0 ", 0d)]
     [InlineData("|5|s|-1s|1,5s|1m30|1 000 ms|1.2.3s|5 M|00:30|1e28d|1e99s|10001d", null)]
     public void Durations_need_a_unit(string texts, double? seconds) => Assert.All(
         texts.Split('|'),

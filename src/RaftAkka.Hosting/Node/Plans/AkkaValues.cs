@@ -84,17 +84,20 @@ internal static class AkkaValues
 
     private static Action<HoconValue>? ReaderFor(string example) =>
         Units.TryBoolean(example, out _) ? value => value.GetBoolean()
-        : Units.TryDuration(example, out _) ? value => value.GetTimeSpan()
+        : IsDuration(example) ? value => value.GetTimeSpan()
         : int.TryParse(example, CultureInfo.InvariantCulture, out _) ? value => value.GetInt()
         : IsSize(example) ? value => value.GetByteSize()
         : null;
 
     private static string? Respelt(string text, string example) =>
         Units.TryBoolean(text, out var isOn) ? (isOn ? "on" : "off")
-        : Units.TryDuration(example, out _) && Units.TryDuration(text, out var t) ? Units.Duration(t.Value)
+        : IsDuration(example) && Units.TryDuration(text, out var t) ? Units.Duration(t.Value)
         : IsSize(example) && Units.TryBytes(text, out var bytes) ? Units.Bytes(bytes)
         : Units.TryWhole(text, out var number) ? number.ToString(CultureInfo.InvariantCulture)
         : null;
+
+    // A default of 0 is a count.
+    private static bool IsDuration(string text) => text is not "0" && Units.TryDuration(text, out _);
 
     private static bool IsSize(string text) => text is [.., 'b' or 'B'] && Units.TryBytes(text, out _);
 
