@@ -42,7 +42,8 @@ public static class ClientActorHosting
             ?? (isDefault ? services.GetService<IRaftClient>() : null);
         if (client is not null) return client;
 
-        return isDefault && config.HasPath("raft.client.seeds")
+        string[] addresses = ["raft.client.seeds", "raft.members", "raft.servers"];
+        return isDefault && addresses.Any(config.HasPath)
             ? RaftClient.For(system)
             : throw new InvalidOperationException(
                 $"WithRaftClientActor finds no client of the Raft group \"{group ?? configured}\", so the "

@@ -39,25 +39,12 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
         SettingRules.Require(file.Path, TcpSettings.MistakesIn(file.Config));
         file.RequireSecrets();
         TlsCheck.Run(file.Config, server: null, DateTimeOffset.UtcNow);
-        var config = WithOverrides(file.Config, target with { Seeds = SeedsFor(target, file) });
+        var config = WithOverrides(file.Config, target);
         var settings = RaftConfiguration.ClientSettings(config, file.Path);
         return new ClientFile(settings with { ReadFrom = target.ReadFrom ?? settings.ReadFrom }, config)
         {
             Warnings = [.. file.Warnings],
         };
-    }
-
-    // A node's own file names its cluster only by the members.
-    private static IReadOnlyList<string> SeedsFor(ClientTarget target, RaftConfigFile file)
-    {
-        var raft = new SettingReader(file.Config);
-        if (target.Seeds.Count > 0 || raft.Has("client.seeds") || raft.Has("servers") || !raft.Has("members"))
-            return target.Seeds;
-
-        var members = raft.RequiredMembers("members", SettingTables.MemberExample);
-        SettingRules.Require(file.Path, raft.Mistakes);
-        SettingRules.Require(file.Path, [.. SettingRules.Members(members, raft.NameOf("members"))]);
-        return [.. members.Select(member => member.Address)];
     }
 
     // Before the file is checked: it need not contain what the command line does.

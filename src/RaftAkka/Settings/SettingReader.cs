@@ -206,10 +206,14 @@ internal sealed class SettingReader
         return Wrong<IReadOnlyList<string>>(key, "a list of other values", $"a list of texts, like {example}", []);
     }
 
-    /// <summary>The seeds that a client takes from <c>servers</c>; null if it has its own, or there are none.</summary>
+    /// <summary>
+    /// The seeds that a client takes from <c>servers</c> or <c>members</c>; null if it has its own, or
+    /// there are none.
+    /// </summary>
     public IReadOnlyList<string>? SeedsOfServers()
     {
-        if (Has("client.seeds") || !Has("servers")) return null;
+        if (Has("client.seeds")) return null;
+        if (!Has("servers")) return Has("members") ? SeedsOfMembers() : null;
 
         var entries = ServerList.Split(Texts("servers"));
         var mistakes = ServerList.Mistakes(entries, NameOf("servers")).Select(mistake => mistake + Where("servers")).ToList();
@@ -235,6 +239,17 @@ internal sealed class SettingReader
         }
 
         return members;
+    }
+
+    private IReadOnlyList<string> SeedsOfMembers()
+    {
+        var members = RequiredMembers("members", SettingTables.MemberExample);
+        var mistakes = SettingRules.Members(members, NameOf("members")).ToList();
+        if (mistakes.Count == 0 && IsValid("members")) return [.. members.Select(member => member.Address)];
+
+        _mistakes.AddRange(mistakes.Select(mistake => mistake + Where("members")));
+        _invalid.Add("client.seeds");
+        return [];
     }
 
     private MemberAddress? Member(HoconValue item, string name, string example)

@@ -44,7 +44,18 @@ public sealed class ClientSettingsTests
     public void A_servers_file_can_also_configure_a_client() =>
         Assert.Equal("orders", Written.Client($"id = n1\n{Written.Members}\nheartbeat-interval = 50 ms").Cluster.Value);
 
+    [Fact]
+    public void The_members_are_the_seeds_of_a_client_that_has_none()
+    {
+        Assert.Equal(
+            ["10.0.0.1:4051", "10.0.0.2:4051", "10.0.0.3:4051"],
+            Written.Client($"id = n1\ndata-directory = data\n{Written.Members}", seeds: "").Seeds);
+        Assert.Equal(["10.0.0.1:4051"], Written.Client(Written.Members).Seeds);
+    }
+
     [Theory]
+    [InlineData("members = [{ id = n1, address = host }]", "raft.members: the address \"host\" of n1")]
+    [InlineData("members = [{ id = n1 }]", "raft.members, number 1, needs an id and an address")]
     [InlineData("client.seeds = []", "raft.client.seeds is not set, and has no default.")]
     [InlineData("", "raft.client.seeds is not set, and has no default.")]
     [InlineData("client.seeds = \"10.0.0.1:4051\"", "raft.client.seeds is '10.0.0.1:4051'. Expected a list")]
