@@ -17,7 +17,7 @@ internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNo
     private const string ServerSystemKey = "raft.client.server-system";
 
     private const string AddDefaults =
-        "Create the actor system with config.WithFallback(ReferenceConfig.Node), or with "
+        "Create the actor system with config.WithFallback(ReferenceConfig.ForNode(settings)), or with "
         + "ReferenceConfig.Default if it has other work. Or let AddRaft of RaftAkka.Hosting create one.";
 
     /// <summary>Why the node cannot start, with all else that is missing; null if it can.</summary>

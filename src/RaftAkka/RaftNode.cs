@@ -64,7 +64,7 @@ public sealed class RaftNode : UntypedActor
     /// its state in Akka's coordinated shutdown, so run that before you terminate the actor system.
     /// </summary>
     /// <remarks>
-    /// The actor system needs <see cref="ReferenceConfig"/>, and Akka.Remote at the server's address. At its
+    /// The actor system needs <see cref="ReferenceConfig.ForNode"/>, or settings of the same effect. At its
     /// start, the node logs what is missing. Without its dispatchers, it fails.
     /// </remarks>
     /// <param name="settings">The settings of the server.</param>

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
 namespace RaftAkka;
@@ -20,4 +21,23 @@ public static class ReferenceConfig
     /// server. End such a system with <c>Terminate</c>; a coordinated shutdown does not end it.
     /// </summary>
     public static Config Node { get; } = ReferenceFiles.Load("RaftAkka.node.conf").WithFallback(Default);
+
+    /// <summary>
+    /// <see cref="Node"/>, and Akka.Remote at a server's address: all that an actor system named
+    /// <c>raftakka</c> needs to run <see cref="RaftNode.Props(RaftNodeSettings, Func{IStateMachine})"/>.
+    /// </summary>
+    /// <param name="settings">The settings of the server.</param>
+    /// <exception cref="RaftConfigurationException">
+    /// The settings are invalid; the message lists the mistakes.
+    /// </exception>
+    public static Config ForNode(RaftNodeSettings settings)
+    {
+        ArgumentNullException.ThrowIfNull(settings);
+        settings.Validate();
+        settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
+        var paths = string.Join(", ", NodeRemoting.SelectedPaths(settings).Select(path => $"\"{path}\""));
+        return ConfigurationFactory
+            .ParseString($"{NodeRemoting.Hocon(settings)}\nakka.remote.trusted-selection-paths = [{paths}]")
+            .WithFallback(Node);
+    }
 }

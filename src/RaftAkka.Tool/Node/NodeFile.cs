@@ -5,7 +5,6 @@ using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Plans;
-using RaftAkka.Hosting.Systems;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
@@ -60,7 +59,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, LogLev
                 + $"{set.Instead}.{HoconTree.Where(file.Config.GetValue(set.Key))}"),
                 .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config),
                 .. AkkaRefusals.DispatcherMistakes(file.Config)]);
-        var config = ConfigurationFactory.ParseString(ServerHosts.AnswersOnTheirConnections)
+        var config = ConfigurationFactory.ParseString(NodeRemoting.AnswersOnTheirConnections)
             .WithFallback(file.Config);
         var tls = TlsSettings.From(config);
         var settings = file.AsWritten(arguments.Id, arguments.Data);

@@ -2,10 +2,8 @@ using System.Net.Sockets;
 using Akka.Configuration;
 using RaftAkka.AkkaInternals;
 using RaftAkka.Hosts;
-using RaftAkka.Peers;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
-using RaftAkka.Tcp;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Systems;
@@ -16,12 +14,6 @@ namespace RaftAkka.Hosting.Systems;
 /// </summary>
 internal static class ServerHosts
 {
-    /// <summary>Clients that do not listen get no answer without it.</summary>
-    public const string AnswersOnTheirConnections = "akka.remote.use-passive-connections = on";
-
-    // The default of the clients' setting server-system, so that all servers and clients find each other.
-    private const string SystemName = "raftakka";
-
     private static readonly Lock Starting = new();
 
     /// <summary>Starts a host without remoting, which no other process can reach.</summary>
@@ -50,7 +42,7 @@ internal static class ServerHosts
 
                 var joined =
                     present.Select(other => other.TryAdd(owner, server)).FirstOrDefault(one => one != null);
-                var share = joined ?? Start($"{logger}\n{Remoting(server, address)}", server, config, owner);
+                var share = joined ?? Start($"{logger}\n{NodeRemoting.Hocon(server)}", server, config, owner);
                 share.Host.Address = Addresses.Canonical(address);
                 TrustSelections(share.Host, server);
                 return share;
@@ -77,29 +69,9 @@ internal static class ServerHosts
     private static HostShare Start(Config decided, RaftNodeSettings server, Config config, HostOwner owner)
     {
         var all = decided.WithFallback(config).WithFallback(ReferenceConfig.Node);
-        var share = HostShare.StartHost(SystemName, all, owner, server);
+        var share = HostShare.StartHost(NodeRemoting.SystemName, all, owner, server);
         share.Host.Asked = config;
         return share;
-    }
-
-    private static string Remoting(RaftNodeSettings server, string address)
-    {
-        var own = MemberAddresses.ToAkka(address, SystemName);
-        var bound = MemberAddresses.ToAkka(server.Listen ?? address, SystemName);
-        var forClients = server.ListenClients is { } clients
-            ? ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients))
-            : "";
-        return $$"""
-            {{AnswersOnTheirConnections}}
-            akka.remote.dot-netty.tcp {
-              hostname = "{{bound.Host}}"
-              port = {{bound.Port}}
-              public-hostname = "{{own.Host}}"
-              public-port = {{own.Port}}
-            }
-            raft.group = "{{server.Group}}"
-            {{forClients}}
-            """;
     }
 
     // Akka reads the set for each message and without a lock, so it is replaced and not changed.
@@ -108,11 +80,7 @@ internal static class ServerHosts
         if (RemoteProvider.SettingsOf(host.System) is not { } remote) return;
 
         remote.TrustedSelectionPaths =
-        [
-            .. remote.TrustedSelectionPaths,
-            $"/user/{server.Group}/{RaftNode.SessionsName}",
-            $"/user/{server.Group}/{MemberAddresses.ServerName}",
-        ];
+            [.. remote.TrustedSelectionPaths, .. NodeRemoting.SelectedPaths(server)];
     }
 
     private static string? ConflictWith(List<HostShare> present, RaftNodeSettings server, Config config)
