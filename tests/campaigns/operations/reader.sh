@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Does what a new reader does, in a clone of HEAD: the README's quick start, installation, servers and client
-# actor, and then both tutorials. The commands are those of the pages, unchanged, so their ports must be free.
+# Does what a new reader does, in a clone of HEAD: the README's quick start, installation, nodes, client and
+# probe, and then both tutorials. The commands are those of the pages, unchanged, so their ports must be free.
 # It has a home of its own, and only reads the packages that this machine has downloaded. Needs ss and curl.
 #
 #   tests/campaigns/operations/reader.sh [readme] [template] [state_machine]     default: all three
@@ -30,20 +30,33 @@ readme() {
   # Only the package for this platform is precompiled, not the one for "any".
   compgen -G "$HOME/.dotnet/tools/.store/raftakka.tool/*/raftakka.tool.linux-*"
 
-  mkdir "$work/client" && cd "$work/client"
-  dotnet new console
+  mkdir "$work/theater" && cd "$work/theater"
   # The README says this in words, too.
   cp -r "$work/RaftAkka/packages" "$work/RaftAkka/src/RaftAkka.Templates/content/nuget.config" .
-  dotnet add package RaftAkka.KeyValue $(grep -o -m1 -e '--version [0-9.]*' "$work/RaftAkka/README.md")
-  block csharp KeyValueClientActor >Program.cs
-  dotnet build
+  version=$(grep -o -m1 -e '--version [0-9.]*' "$work/RaftAkka/README.md")
+  dotnet new classlib -o seats
+  dotnet add seats package RaftAkka $version
+  block csharp 'class Seats' >seats/Class1.cs
+  dotnet new console -o node
+  block csharp RaftNode.Props >node/Program.cs
+  dotnet new console -o client
+  block csharp box-office >client/Program.cs
+  dotnet new xunit -o probes
+  dotnet add probes package RaftAkka.TestKit $version
+  dotnet add probes package Akka.TestKit.Xunit2
+  probe=$(block csharp CreateTestProbe)
+  printf '%s\npublic sealed class Probes : Akka.TestKit.Xunit2.TestKit { [Fact] public async Task Run() {\n%s\n} }\n' \
+    "$(grep '^using ' <<<"$probe")" "$(grep -v '^using ' <<<"$probe")" >probes/UnitTest1.cs
+  for project in node client probes; do dotnet add $project reference seats; dotnet build $project; done
+  dotnet test probes --no-build
+
   free '405[123]'
-  for n in 1 2 3; do
-    block hocon members | sed "/data-directory/s/n1/n$n/g" >"n$n.conf"
-    raftakka node "n$n.conf" &
-  done
-  dotnet run --no-build | tee client.out
-  grep -qx hello client.out
+  block hocon members >cluster.conf
+  for id in n1 n2 n3; do node/bin/Debug/*/node $id & done
+  client/bin/Debug/*/client | tee client.out
+  grep -qxF 'Outcome { Reserved = True }' client.out
+  grep -qx 1 client.out
+  grep -i leader <(raftakka status --config cluster.conf --timeout 30s)
   kill $(jobs -p)
   wait
 }
