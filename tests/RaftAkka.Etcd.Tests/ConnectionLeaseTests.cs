@@ -29,7 +29,7 @@ public sealed class ConnectionLeaseTests : IAsyncLifetime
             async () => await RemainingAsync(later) < await RemainingAsync(lease), outlasts => outlasts);
 
         await etcd.Locks.UnlockAsync(new() { Key = held.Key });
-        await RenewalsEndAsync();
+        await RenewsAsync(_cluster, leases: 0);
     }
 
     [Fact]
@@ -42,13 +42,41 @@ public sealed class ConnectionLeaseTests : IAsyncLifetime
 
         etcd.Dispose();
 
-        await RenewalsEndAsync();
+        await RenewsAsync(_cluster, leases: 0);
         Assert.Equal(1, await _cluster.Connect().CountAsync("vote/"));
     }
 
+    [Fact]
+    public async Task A_waiter_that_fails_and_cannot_leave_the_line_is_not_renewed()
+    {
+        var cluster = new EndpointCluster(2) { FailsOver = true };
+        await cluster.InitializeAsync();
+        try
+        {
+            using var waiting = new CancellationTokenSource();
+            var (etcd, name) = (cluster.Connect(), Bytes("report"));
+            await etcd.Locks.LockAsync(new() { Name = name, Lease = await etcd.GrantAsync(600) });
+            using var waiter = etcd.Locks.LockAsync(new() { Name = name }, cancellationToken: waiting.Token);
+            await RenewsAsync(cluster, leases: 1);
+
+            await cluster.StopAsync(1);
+            await waiting.CancelAsync();
+
+            await RenewsAsync(cluster, leases: 0);
+
+            // The endpoint's stop would wait for the call, which still tries to leave the line.
+            await cluster.StartAsync(1);
+        }
+        finally
+        {
+            await cluster.DisposeAsync();
+        }
+    }
+
+    private static Task<int> RenewsAsync(EndpointCluster cluster, int leases) => Within.Eventually(
+        $"{leases} leases are renewed", () => Task.FromResult(cluster.FirstEndpoint.RenewedLeases),
+        all => all == leases);
+
     private async Task<TimeSpan> RemainingAsync(long lease) =>
         (await _cluster.Native.GetLeaseAsync(new LeaseId(lease)))!.Lease.Remaining;
-
-    private Task<int> RenewalsEndAsync() => Within.Eventually(
-        "no lease is renewed", () => Task.FromResult(_cluster.FirstEndpoint.RenewedLeases), all => all == 0);
 }

@@ -20,12 +20,14 @@ internal sealed class ConnectionLeases(TimeSpan interval, CancellationToken stop
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>
-    /// Renews a lease until it has no key, or its connection is closed. The lease then expires by itself: a
-    /// caller such as curl closes its connection after each call, and still needs time under its lock.
+    /// Renews a lease until it has no key, its connection is closed, or its call has failed. The lease then
+    /// expires by itself: a caller such as curl closes its connection after each call, and still needs time
+    /// under its lock.
     /// </summary>
-    public async Task KeepAsync(EtcdStore store, LeaseId lease, CancellationToken closed)
+    public async Task KeepAsync(
+        EtcdStore store, LeaseId lease, CancellationToken closed, CancellationToken failed)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(closed, stopping);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(closed, failed, stopping);
         Interlocked.Increment(ref _count);
         do await Task.Delay(interval, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!end.IsCancellationRequested && await RenewAsync(store, lease, end.Token));

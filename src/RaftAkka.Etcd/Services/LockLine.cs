@@ -58,20 +58,24 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
 
         // With the endpoint's rights, because the caller's may end.
         var store = new EtcdStore(call.Backend.Client) { LeasePrefix = call.Store.LeasePrefix };
-        if (lacksLease) _ = call.Backend.Leases.KeepAsync(store, own.Lease, call.Caller.Origin.Closed);
-
-        // A caller that has given up, and knows neither its key nor its lease, could never unlock.
-        if (isFirst && !(lacksLease && stop.IsCancellationRequested)) return (own, joined.Revision);
+        using var failed = new CancellationTokenSource();
+        if (lacksLease)
+            _ = call.Backend.Leases.KeepAsync(store, own.Lease, call.Caller.Origin.Closed, failed.Token);
 
         try
         {
-            stop.ThrowIfCancellationRequested();
-            using var need = call.Caller.Lasting?.Need(
+            using var need = isFirst ? null : call.Caller.Lasting?.Need(
                 rights => rights.Permit(Roles.Command, Request.Transact(join, Dialect.Etcd)));
-            return await WaitAsync(own, stop);
+            var acquired = isFirst ? (own, joined.Revision) : await WaitAsync(own, stop);
+
+            // A caller that has given up, and knows neither its key nor its lease, could never unlock.
+            if (lacksLease) stop.ThrowIfCancellationRequested();
+            return acquired;
         }
         catch (Exception) when (!call.Backend.Stopping.IsCancellationRequested)
         {
+            // Without a leader, leaving fails too. The key must then expire.
+            await failed.CancelAsync();
             var leave =
                 new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
             await store.TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
