@@ -17,14 +17,21 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     private const int Requests = 3000;
 
     private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
-    private readonly TcpClient _client = new() { NoDelay = true };
+    private readonly List<TcpClient> _clients = [];
+    private TcpClient _client = new() { NoDelay = true };
     private int _stream = -1;
+
+    public EtcdStreamLimitTests() => _clients.Add(_client);
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _client.Dispose();
+        foreach (var client in _clients) client.Dispose();
+    }
 
     [Fact]
     public async Task Requests_that_Kestrel_refuses_cost_their_connection()
@@ -66,22 +73,45 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Streams_that_are_not_read_leave_the_window_of_their_connection_open()
     {
-        var watcher = """{"create_request":{"key":"YQ=="}}""";
-        var watchers = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(watcher, 490)));
-        await ConnectAsync(window: 0);
-
-        // Each stream nearly fills its own window. Kestrel ends a connection that exceeds the shared one.
-        for (var stream = 0; stream < 16; stream++)
-        {
-            await SendAsync(Request("/v3/watch", largeHeaders: 0, end: 0));
-            for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, watchers));
-        }
+        // Kestrel ends a connection that exceeds its window.
+        await SendUnreadAsync(streams: 16);
 
         var put = Request("/v3/kv/put", largeHeaders: 0, end: 0);
         await SendAsync([.. put, .. Frame(Data, EndStream, [.. """{"key":"Yg=="}"""u8])]);
         await ReceiveAsync(Headers);
 
         Assert.Equal(1, await _cluster.Connect().CountAsync("b"));
+    }
+
+    [Fact]
+    public async Task One_connection_may_send_unread_requests_for_half_of_the_memory()
+    {
+        const int FirstWindow = 65_535;
+        await ConnectAsync(window: 0);
+
+        // The server's settings come first.
+        await ReceiveAsync(Settings, stream: 0);
+        var update = await ReadAsync(13);
+
+        Assert.Equal(Frame(WindowUpdate, 0, Number((16 << 20) - FirstWindow)), update);
+    }
+
+    [Fact]
+    public async Task Unread_requests_beyond_the_memory_of_all_connections_cost_the_largest()
+    {
+        var largest = _client;
+        await SendUnreadAsync(streams: 120);
+
+        for (var other = 0; other < 3; other++)
+        {
+            _clients.Add(_client = new() { NoDelay = true });
+            _stream = -1;
+            await SendUnreadAsync(streams: 70);
+            await PingAsync();
+        }
+
+        _client = largest;
+        await Assert.ThrowsAnyAsync<IOException>(() => ReceiveAsync(GoAway));
     }
 
     [Fact]
@@ -145,6 +175,19 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         await SendAsync(
             [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, [0, 4, .. Number(window)])]);
         await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
+    }
+
+    // Each stream nearly fills its own window, and the endpoint reads no more of it until it can answer.
+    private async Task SendUnreadAsync(int streams)
+    {
+        var watcher = """{"create_request":{"key":"YQ=="}}""";
+        var watchers = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(watcher, 490)));
+        await ConnectAsync(window: 0);
+        for (var stream = 0; stream < streams; stream++)
+        {
+            await SendAsync(Request("/v3/watch", largeHeaders: 0, end: 0));
+            for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, watchers));
+        }
     }
 
     private async Task PingAsync()

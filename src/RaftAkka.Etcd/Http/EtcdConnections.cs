@@ -65,9 +65,9 @@ internal sealed class EtcdConnections(
             (int)Math.Min(10_000, MemoryPlan.ProcessHeap / (512 * 1024));
 
         // Kestrel reopens a connection's window only as requests are read, so with a small one, a few streams
-        // that wait for their reader would stall all calls. Only each stream has a window then, and
-        // ConnectionBuffers limits the unread requests of all.
-        kestrel.Limits.Http2.InitialConnectionWindowSize = int.MaxValue;
+        // that wait for their reader would stall all calls. With half of the limit of ConnectionBuffers,
+        // which counts the unread requests of all connections, one client's burst waits and is not closed.
+        kestrel.Limits.Http2.InitialConnectionWindowSize = (int)Math.Clamp(memory.Max / 2, 1 << 19, 1 << 30);
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
         kestrel.Limits.Http2.KeepAlivePingTimeout = TimeSpan.FromMinutes(1);
