@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Event;
 using Microsoft.AspNetCore.Connections.Features;
 using RaftAkka.Etcd.Http;
+using RaftAkka.Inbound;
 
 namespace RaftAkka.Etcd.Tests;
 
@@ -24,11 +26,13 @@ public sealed class WebListenersTests
     }
 
     [Theory, InlineData(typeof(OutOfMemoryException)), InlineData(typeof(ObjectDisposedException))]
-    public async Task An_exception_costs_only_its_own_connection(Type type)
+    public async Task An_exception_costs_only_its_own_connection_even_if_its_warning_fails(Type type)
     {
         var failures = new Queue<Exception>([(Exception)Activator.CreateInstance(type, "injected")!]);
+        var warnings = new RemoteWarnings(
+            NoLogger.Instance, () => failures.Count == 0 ? throw new InsufficientMemoryException() : default);
         var listeners = new WebListeners(
-            new(1, 1), "full", (_, _) => failures.TryDequeue(out var failure) ? throw failure : null, null);
+            new(1, 1), "full", (_, _) => failures.TryDequeue(out var one) ? throw one : null, warnings);
         await using var listener = await listeners.BindAsync(new IPEndPoint(IPAddress.Loopback, 0), default);
         var accepting = listener.AcceptAsync().AsTask();
         using TcpClient first = new(), second = new();

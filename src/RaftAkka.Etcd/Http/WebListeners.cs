@@ -92,9 +92,10 @@ internal sealed record WebListeners(
 
                     socket.Dispose();
                 }
-                catch (SocketException e) when (e.SocketErrorCode != SocketError.TooManyOpenSockets)
+                catch (SocketException e) when (socket is not null
+                    || e.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
                 {
-                    // The client has already closed the connection, or the server stops.
+                    // The client has already closed the connection.
                     socket?.Dispose();
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -103,8 +104,15 @@ internal sealed record WebListeners(
                     socket?.Dispose();
                     if (_isUnbound) break;
 
-                    limits.Warnings?.Warn(IPAddress.Any, FileReserve.AcceptFailure(e));
-                    await Task.Delay(RetryDelay, cancellationToken);
+                    try
+                    {
+                        await Task.Delay(RetryDelay, cancellationToken);
+                        limits.Warnings?.Warn(IPAddress.Any, FileReserve.AcceptFailure(e));
+                    }
+                    catch (OutOfMemoryException)
+                    {
+                        // The pause and the warning need memory too.
+                    }
                 }
             }
 
