@@ -72,5 +72,5 @@ internal static class FilteredCounts
     };
 
     private static RangeResult Counted(RangeResult keys) =>
-        keys with { Entries = [], Count = keys.Entries.Count };
+        keys with { Entries = [], Count = keys.Entries.Count, LacksCount = keys.HasMore };
 }

@@ -13,7 +13,7 @@ public sealed partial class KeyValueClient
     /// </summary>
     /// <remarks>
     /// What does not fit into the store's answer is read from the history afterwards. If that fails, the
-    /// call still succeeds, and the results that lack entries, or have counted too few keys, have
+    /// call still succeeds, and the results that lack entries or their count have
     /// <see cref="RangeResult.HasMore"/>.
     /// </remarks>
     /// <param name="transaction">The transaction.</param>

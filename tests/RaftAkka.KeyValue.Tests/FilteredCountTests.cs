@@ -58,6 +58,20 @@ public sealed class FilteredCountTests
         Assert.Equal(600, await CountAsync(query));
     }
 
+    [Fact]
+    public async Task A_count_whose_further_read_fails_is_unknown()
+    {
+        _store.PutEach([.. Enumerable.Range(0, 600).Select(key => $"jobs/{key}".PadRight(1000))], "long");
+        _link.AfterQuery = () => throw new TimeoutException();
+        var count = Operation.Range(Count with { MinCreateRevision = 4 });
+
+        var result = await _client.TransactAsync(new Transaction { Then = [count, Operation.Put("a", "b")] });
+
+        var counted = Assert.IsType<RangeResult>(result.Results[0]);
+        Assert.Throws<InvalidOperationException>(() => counted.Count);
+        Assert.Contains("Count = unknown, HasMore = True", result.ToString(), StringComparison.Ordinal);
+    }
+
     private async Task<long> CountAsync(RangeQuery query)
     {
         var result = await _client.RangeAsync(query);

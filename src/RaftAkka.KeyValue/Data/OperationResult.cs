@@ -38,14 +38,31 @@ public sealed record DeleteRangeResult(long Deleted) : OperationResult
 /// The revision of the store. With it, further queries can read the same state (<see cref="RangeQuery.Revision"/>).
 /// </param>
 /// <param name="Entries">The entries in the requested order.</param>
-/// <param name="Count">
-/// With <see cref="RangeQuery.CountOnly"/>, the number of keys that pass the filters. Otherwise the number of
-/// all keys in the range, without filters and limits.
-/// </param>
+/// <param name="Count">The number of keys.</param>
 /// <param name="HasMore">Whether the limit or the maximum size of an answer left out entries.</param>
 public sealed record RangeResult(
     long Revision, IReadOnlyList<KeyValueEntry> Entries, long Count, bool HasMore) : OperationResult
 {
+    private readonly long _count = Count;
+
+    /// <summary>
+    /// With <see cref="RangeQuery.CountOnly"/>, the number of keys that pass the filters. Otherwise the
+    /// number of all keys in the range, without filters and limits.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">
+    /// It is unknown: the filtered keys did not fit into a transaction's answer, and the further read has
+    /// failed.
+    /// </exception>
+    public long Count
+    {
+        get => !LacksCount ? _count : throw new InvalidOperationException(
+            "The transaction has run, but the keys of this count did not fit into its answer, and reading "
+            + "the rest has failed. Count them again, and do not repeat the transaction.");
+        init => _count = value;
+    }
+
+    internal bool LacksCount { get; init; }
+
     /// <summary>The only entry, or the first one; null if there is none.</summary>
     /// <exception cref="InvalidOperationException">
     /// It is unknown: earlier results have filled a transaction's answer, and the further read has failed.
@@ -58,7 +75,8 @@ public sealed record RangeResult(
 
     /// <summary>Describes the first ten entries, without values.</summary>
     public override string ToString() =>
-        $"RangeResult {{ Revision = {Revision}, Entries = {ResultText.List(Entries)}, Count = {Count}, HasMore = {HasMore} }}";
+        $"RangeResult {{ Revision = {Revision}, Entries = {ResultText.List(Entries)}, "
+        + $"Count = {(LacksCount ? "unknown" : _count)}, HasMore = {HasMore} }}";
 }
 
 /// <summary>The result of a transaction.</summary>
