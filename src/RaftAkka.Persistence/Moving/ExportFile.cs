@@ -92,14 +92,13 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             }
             catch (Exception e) when (e is JsonException or NotSupportedException)
             {
-                throw Invalid(e.Message.TrimEnd('.'));
+                throw Invalid(e.Message.TrimEnd('.')
+                    + (number == 1 ? ". An export is plain UTF-8, so unpack gzip, and convert UTF-16" : ""));
             }
         }
 
         InvalidDataException Invalid(string fault) => new(
-            $"{path} is no whole export of a journal. Line {number}: {fault}. "
-            + (number == 1 ? "An export is plain UTF-8, so unpack gzip, and convert UTF-16. " : "")
-            + "Export or transfer it again.");
+            $"{path} is no whole export of a journal. Line {number}: {fault}. Export or transfer it again.");
     }
 
     public IEnumerable<RawRecord> Read() => _isWritten ? Read(_partial) : [];

@@ -86,10 +86,11 @@ internal sealed record RawEvent(
     }
 }
 
-/// <summary>A snapshot. Its timestamp keeps its kind.</summary>
+/// <summary>A snapshot. Its timestamp may lack a zone, as those of SQL tables do.</summary>
 internal sealed record RawSnapshot(
-    string PersistenceId, long SequenceNr, DateTime Timestamp, int SerializerId, string Manifest,
-    byte[] Payload) : RawRecord
+    string PersistenceId, long SequenceNr,
+    [property: JsonConverter(typeof(SnapshotTimeConverter))] DateTime Timestamp, int SerializerId,
+    string Manifest, byte[] Payload) : RawRecord
 {
     /// <summary>Loads the newest snapshot up to a sequence number; null if there is none.</summary>
     public static async Task<RawSnapshot?> LoadAsync(

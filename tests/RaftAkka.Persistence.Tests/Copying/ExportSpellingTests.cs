@@ -30,6 +30,29 @@ public sealed class ExportSpellingTests
         "ISO 8601 with its zone", Assert.Throws<JsonException>(() => Respelt(record, time)).Message,
         StringComparison.Ordinal));
 
+    [Theory, InlineData("T12:00:00+00:00", DateTimeKind.Utc), InlineData("T13:00:00+01:00", DateTimeKind.Utc)]
+    [InlineData("T12:00:00", DateTimeKind.Unspecified)]
+    public void The_time_of_a_snapshot_is_never_local(string time, DateTimeKind kind)
+    {
+        var snapshot = new RawSnapshot("a", 1, Noon, 1, "", []);
+
+        var read = Assert.IsType<RawSnapshot>(Respelt(snapshot, time)).Timestamp;
+
+        Assert.Equal((Noon.Ticks, kind), (read.Ticks, read.Kind));
+        Assert.Equal(snapshot.ToJson(), (snapshot with { Timestamp = Noon.ToLocalTime() }).ToJson());
+    }
+
+    [Fact]
+    public void The_refusal_of_a_later_version_does_not_blame_the_encoding()
+    {
+        using var folder = new TempFolder();
+        File.WriteAllBytes(folder["export"], new RawHeader("raftakka-journal", 99).ToJson());
+
+        var refusal = Assert.Throws<InvalidDataException>(() => ExportFile.Read(folder["export"]).ToList());
+
+        Assert.DoesNotContain("UTF", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory, InlineData("gzip"), InlineData("UTF-16")]
     public void The_refusal_of_another_encoding_names_it(string encoding)
     {
