@@ -60,7 +60,7 @@ internal static class Parse
         var isSize = Units.TryBytes(text, out var bytes);
         if (isSize && bytes >= least && bytes <= most) return bytes;
         result.AddError($"invalid {what} '{text}': expected " + (
-            !isSize ? $"a number of bytes, or a number and a unit ({Units.OfSizes}).{Units.NoteOn(text)}"
+            !isSize ? $"a number of bytes, or a number and a unit ({Units.OfSizes})."
             : bytes < least ? $"at least {Units.Bytes(least)}."
             : $"at most {Units.Bytes(most)}."));
         return null;
@@ -111,8 +111,7 @@ internal static class Parse
         if (time >= TimeSpan.FromMilliseconds(1) && time <= TimeSpan.FromDays(daysMax)) return time;
         result.AddError($"invalid duration '{text}': expected " + (isDuration
             ? $"1ms to {daysMax}d."
-            : "a positive number with a unit, such as 500ms, 5s or 2m, or a number of seconds.")
-            + Units.NoteOn(text));
+            : "a positive number with a unit, such as 500ms, 5s or 2m, or a number of seconds."));
         return null;
     }
 

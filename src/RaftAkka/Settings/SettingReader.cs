@@ -153,7 +153,7 @@ internal sealed class SettingReader
     {
         null => defaultValue,
         var text when Units.TryWhole(text, out var count) => count,
-        var text => Wrong(key, $"'{text}'", "a whole number", defaultValue),
+        var text => Wrong(key, $"'{text}'", "a whole number without separators", defaultValue),
     };
 
     public long LongCount(string key, long defaultValue) => Text(key) switch
@@ -333,7 +333,7 @@ internal sealed class SettingReader
     private T Wrong<T>(string key, string found, string expected, T defaultValue)
     {
         var text = Find(key) is { } value && IsText(value) ? Trimmed(value) : null;
-        Refuse(key, $"is {found}. Expected {expected}.{Units.NoteOn(text)}");
+        Refuse(key, $"is {found}. Expected {expected}.{Quotes.NoteOn(text)}");
         return defaultValue;
     }
 

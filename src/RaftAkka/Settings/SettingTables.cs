@@ -65,8 +65,7 @@ internal static class SettingTables
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("hold-feature-level", s => s.HoldsFeatureLevel, (s, x) => s with { HoldsFeatureLevel = x },
             (reader, key, usual) => reader.Boolean(key, usual))
-        .Add("purge-within", s => s.PurgeWithin, (s, x) => s with { PurgeWithin = x },
-            (reader, key, usual) => reader.Text(key) is "off" ? TimeSpan.Zero : reader.Duration(key, usual),
+        .Add("purge-within", s => s.PurgeWithin, (s, x) => s with { PurgeWithin = x }, ReadPurgeWithin,
             (time, name) => time == TimeSpan.Zero ? [] : SettingRules.BackupDuration(time, name))
         .Add("schedule-collections", s => s.ScheduleCollections, (s, x) => s with { ScheduleCollections = x },
             (reader, key, usual) => reader.Boolean(key, usual))
@@ -201,4 +200,14 @@ internal static class SettingTables
             (s, server, call) => $"{server} ({Units.Duration(s.ServerTimeout)}) is not less than {call} "
                 + $"({Units.Duration(s.Timeout)}), so a call would end before the client tries a second server. "
                 + "Set it to a tenth.");
+
+    // Zero is the value of off. A person who writes 0 means at once, and would get never.
+    private static TimeSpan ReadPurgeWithin(SettingReader reader, string key, TimeSpan usual)
+    {
+        if (reader.Text(key) is "off") return TimeSpan.Zero;
+
+        var time = reader.Duration(key, usual);
+        if (time == TimeSpan.Zero) reader.Refuse(key, "is 0. Expected 1 s to 3650 d, or off to never purge.");
+        return time;
+    }
 }

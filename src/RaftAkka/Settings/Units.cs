@@ -11,7 +11,7 @@ internal static partial class Units
 {
     public const string OfBooleans = "on or off (or true, false, yes, no)";
     public const string OfDurations = "ms, s, m, h, d";
-    public const string OfSizes = "B, KiB, MiB, GiB, kB, MB, GB";
+    public const string OfSizes = "B, KiB, MiB, GiB, kB, MB, GB; case-sensitive";
 
     private const int LengthMax = 100;
     private const string Term =
@@ -70,19 +70,6 @@ internal static partial class Units
         return !text.TrimEnd().EndsWith(".000", StringComparison.Ordinal)
             && int.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number);
     }
-
-    /// <summary>Sentences for the end of an invalid value's refusal; empty without a known cause.</summary>
-    public static string NoteOn(string? text) => text?.Trim() switch
-    {
-        null => "",
-        var size when AmbiguousSize().IsMatch(size) && !TryBytes(size, out _) =>
-            " In this case of letters, the unit is ambiguous: write KiB, MiB or GiB for powers of two, and "
-            + "kB, MB or GB for powers of ten.",
-        ['P', 'T' or (>= '0' and <= '9'), ..] =>
-            " ISO 8601 is not read: write 30 d for P30D, or 5 m for PT5M.",
-        var number when Grouped().IsMatch(number) => " Write a number without separators between its digits.",
-        _ => Quotes.NoteOn(text),
-    };
 
     public static string Duration(TimeSpan duration)
     {
@@ -156,12 +143,6 @@ internal static partial class Units
 
     [GeneratedRegex($"^(?>{Term})+$")]
     private static partial Regex Sum();
-
-    [GeneratedRegex(@"^[0-9.]+\s*[kKmMgGtT][bB]$")]
-    private static partial Regex AmbiguousSize();
-
-    [GeneratedRegex(@"^[0-9]{1,3}([,._'\s][0-9]{3})+$")]
-    private static partial Regex Grouped();
 
     // TimeSpan.Parse would read 24:00:00 as 24 days.
     [GeneratedRegex(@"^((?<d>[0-9]+)[.:])?(?<h>[0-9]+):(?<m>[0-5]?[0-9]):(?<s>[0-5]?[0-9](\.[0-9]+)?)$")]

@@ -89,7 +89,7 @@ public sealed class NodeSettingsTests
             """
             node.conf has 3 mistakes; nothing was started:
               raft.hartbeat-interval is not a setting. Did you mean raft.heartbeat-interval?
-              raft.clients-max is 'many'. Expected a whole number.
+              raft.clients-max is 'many'. Expected a whole number without separators.
               raft.id is n9, which is not in raft.members (n1, n2, n3). Correct the id or add the server.
             """,
             thrown.Message);
@@ -125,8 +125,10 @@ public sealed class NodeSettingsTests
 
     [Theory]
     [InlineData("heartbeat-interval = 50", "'50'. Expected a number and a unit (ms, s, m, h, d), like 50 ms.")]
-    [InlineData("backup.retention = P30D", "like 7 d. ISO 8601 is not read: write 30 d for P30D")]
-    [InlineData("cache-bytes-max = 512mb", "In this case of letters, the unit is ambiguous")]
+    [InlineData("backup.retention = P30D", "Expected a number and a unit (ms, s, m, h, d), like 7 d.")]
+    [InlineData("cache-bytes-max = 512mb", "kB, MB, GB; case-sensitive")]
+    [InlineData("purge-within = 0", "raft.purge-within is 0. Expected 1 s to 3650 d, or off to never purge.")]
+    [InlineData("purge-within = 0 s", "raft.purge-within is 0.")]
     [InlineData("snapshots.every-entries = \"250,000\"", "without separators")]
     [InlineData("heartbeat-interval = -50 ms", "'-50 ms'. Expected a number")]
     [InlineData("heartbeat-interval = 50 parsecs", "'50 parsecs'. Expected a number")]
@@ -139,8 +141,8 @@ public sealed class NodeSettingsTests
     [InlineData("segment-bytes = 2 GiB", "'2 GiB'. Expected a whole number")]
     [InlineData("segment-bytes = 0.3 B", "'0.3 B'. Expected a whole number")]
     [InlineData("heartbeat-interval = .", "'.'. Expected a number")]
-    [InlineData("clients-max = 1.5", "'1.5'. Expected a whole number.")]
-    [InlineData("clients-max = 99999999999", "'99999999999'. Expected a whole number.")]
+    [InlineData("clients-max = 1.5", "'1.5'. Expected a whole number without separators.")]
+    [InlineData("clients-max = 99999999999", "'99999999999'. Expected a whole number without separators.")]
     [InlineData("reads = fast", "raft.reads is 'fast'. Expected read-index or lease.")]
     [InlineData("random-seed = maybe", "'maybe'. Expected a whole number, or off.")]
     [InlineData("election-timeout = 1 s", "raft.election-timeout is '1 s'. Expected a section")]
