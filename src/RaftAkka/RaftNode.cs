@@ -89,6 +89,26 @@ public sealed class RaftNode : UntypedActor
             }));
     }
 
+    /// <summary>
+    /// Runs a node as the only work of a program without a host. Ctrl-C and SIGTERM stop it in order, with
+    /// Akka's coordinated shutdown. At the end, the actor system is terminated.
+    /// </summary>
+    /// <param name="system">An actor system with <see cref="ReferenceConfig.ForNode"/>.</param>
+    /// <param name="settings">The settings of the server.</param>
+    /// <param name="machine">Creates a new, empty state machine.</param>
+    /// <param name="cancellationToken">Stops the node, as a signal does.</param>
+    /// <returns>The program's exit code: 0 after such a stop, and 1 if the node has ended before.</returns>
+    /// <exception cref="RaftConfigurationException">
+    /// The settings are invalid; the message lists the mistakes.
+    /// </exception>
+    public static Task<int> RunAsync(
+        ActorSystem system, RaftNodeSettings settings, Func<IStateMachine> machine,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return NodeProgram.RunAsync(system, Props(settings, machine), settings, cancellationToken);
+    }
+
     internal static Props Props(RaftNodeSettings settings, RaftNodeParts parts) =>
         Akka.Actor.Props.CreateBy(new NodeProducer(settings, () => parts));
 

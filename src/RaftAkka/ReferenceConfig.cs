@@ -36,8 +36,11 @@ public static class ReferenceConfig
         settings.Validate();
         settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
         var paths = string.Join(", ", NodeRemoting.SelectedPaths(settings).Select(path => $"\"{path}\""));
-        return ConfigurationFactory
-            .ParseString($"{NodeRemoting.Hocon(settings)}\nakka.remote.trusted-selection-paths = [{paths}]")
-            .WithFallback(Node);
+        var stop = Units.Duration(NodeShutdown.BackupsLimit + NodeShutdown.FilesLimit);
+        return ConfigurationFactory.ParseString($"""
+            {NodeRemoting.Hocon(settings)}
+            akka.remote.trusted-selection-paths = [{paths}]
+            akka.coordinated-shutdown.phases.before-actor-system-terminate.timeout = {stop}
+            """).WithFallback(Node);
     }
 }

@@ -38,7 +38,7 @@ readme() {
   dotnet add seats package RaftAkka $version
   block csharp 'class Seats' >seats/Class1.cs
   dotnet new console -o node
-  block csharp RaftNode.Props >node/Program.cs
+  block csharp RaftNode.RunAsync >node/Program.cs
   dotnet new console -o client
   block csharp box-office >client/Program.cs
   dotnet new xunit -o probes
@@ -57,8 +57,7 @@ readme() {
   grep -qxF 'Outcome { Reserved = True }' client.out
   grep -qx 1 client.out
   grep -i leader <(raftakka status --config cluster.conf --timeout 30s)
-  kill $(jobs -p)
-  wait
+  for node in $(jobs -p); do kill $node; wait $node; done   # An orderly stop exits with 0.
 }
 
 # tutorial PAGE FOLDER: runs the page's blocks, beginning in the folder.

@@ -10,12 +10,12 @@ namespace Manual;
 /// <summary>The README's two programs, which need only an actor system.</summary>
 public static class PlainTheater
 {
-    public static async Task RunNodeAsync(string[] args)
+    public static async Task<int> RunNodeAsync(string[] args)
     {
         Config config = File.ReadAllText("cluster.conf");
         var node = RaftConfiguration.NodeSettings(config, "cluster.conf", new(args[0]), $"data/{args[0]}");
         using var system = ActorSystem.Create("raftakka", config.WithFallback(ReferenceConfig.ForNode(node)));
-        await system.ActorOf(RaftNode.Props(node, () => new Seats()), "raft").WatchAsync();
+        return await RaftNode.RunAsync(system, node, () => new Seats());
     }
 
     public static async Task RunClientAsync()

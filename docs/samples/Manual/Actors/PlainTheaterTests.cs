@@ -2,6 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using Akka.Configuration;
+using RaftAkka;
+using RaftAkka.Settings;
+using Theater;
 using Xunit;
 
 namespace Manual;
@@ -34,7 +38,7 @@ public sealed class PlainTheaterTests : IDisposable
             raft { cluster-id = theater, members = [{{string.Join(", ", members)}}], client.timeout = 60 s }
             akka { loglevel = ERROR, extensions = ["{{typeof(SystemFinder).FullName}}, Manual"] }
             """);
-        var nodes = new List<Task>();
+        var nodes = new List<Task<int>>();
         foreach (var id in Ids)
         {
             ports[id].Dispose();
@@ -54,6 +58,32 @@ public sealed class PlainTheaterTests : IDisposable
         }
 
         Assert.Contains("Outcome { Reserved = True }\n1\n", printed.ToString());
+        Assert.All(await Task.WhenAll(nodes), exitCode => Assert.Equal(1, exitCode));   // No stop in order.
+    }
+
+    [Fact]
+    public async Task A_stop_runs_the_coordinated_shutdown_and_ends_the_actor_system()
+    {
+        using var stop = new CancellationTokenSource();
+        var port = TakeFreePort();
+        Config config = $$"""
+            raft { cluster-id = theater, members = [{ id = n1, address = "{{port.LocalEndPoint}}" }] }
+            akka.loglevel = ERROR
+            """;
+        var node = RaftConfiguration.NodeSettings(config, "cluster.conf", new("n1"), _folder.FullName);
+        port.Dispose();
+        using var system = ActorSystem.Create("raftakka", config.WithFallback(ReferenceConfig.ForNode(node)));
+        var shutdown = CoordinatedShutdown.Get(system);
+        var running = RaftNode.RunAsync(system, node, () => new Seats(), stop.Token);
+
+        await stop.CancelAsync();
+
+        Assert.Equal(0, await running);
+        Assert.Same(CoordinatedShutdown.ClrExitReason.Instance, shutdown.ShutdownReason);
+        Assert.True(system.WhenTerminated.IsCompleted);
+
+        // The last backup may take 8 s.
+        Assert.True(shutdown.Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate).TotalSeconds > 10);
     }
 
     private static Socket TakeFreePort()
