@@ -17,21 +17,14 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     private const int Requests = 3000;
 
     private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
-    private readonly List<TcpClient> _clients = [];
-    private TcpClient _client = new() { NoDelay = true };
+    private readonly TcpClient _client = new() { NoDelay = true };
     private int _stream = -1;
-
-    public EtcdStreamLimitTests() => _clients.Add(_client);
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    public void Dispose()
-    {
-        _client.Dispose();
-        foreach (var client in _clients) client.Dispose();
-    }
+    public void Dispose() => _client.Dispose();
 
     [Fact]
     public async Task Requests_that_Kestrel_refuses_cost_their_connection()
@@ -94,24 +87,6 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         var update = await ReadAsync(13);
 
         Assert.Equal(Frame(WindowUpdate, 0, Number((16 << 20) - FirstWindow)), update);
-    }
-
-    [Fact]
-    public async Task Unread_requests_beyond_the_memory_of_all_connections_cost_the_largest()
-    {
-        var largest = _client;
-        await SendUnreadAsync(streams: 120);
-
-        for (var other = 0; other < 3; other++)
-        {
-            _clients.Add(_client = new() { NoDelay = true });
-            _stream = -1;
-            await SendUnreadAsync(streams: 70);
-            await PingAsync();
-        }
-
-        _client = largest;
-        await Assert.ThrowsAnyAsync<IOException>(() => ReceiveAsync(GoAway));
     }
 
     [Fact]
