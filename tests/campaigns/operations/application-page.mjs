@@ -1,18 +1,17 @@
 // Opens the live page of an application in headless Chromium while faults are planted, checks it, and saves pictures.
 //
 //   dotnet build tests/RaftAkka.Cluster.Tests
-//   node tests/campaigns/operations/application-page.mjs [FOLDER]     where the pictures go; default: page-pictures
+//   node tests/campaigns/operations/application-page.mjs     PICTURES names the pictures' folder; default: page-pictures
 //
 // Needs Node.js, and Chromium (on the PATH, or named by CHROMIUM). The three instances run on loopback.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { startChromium } from './chromium.mjs';
 import { openTab } from './tab.mjs';
 
-const pictures = process.argv[2] ?? 'page-pictures';
 const built = fileURLToPath(new URL('../../RaftAkka.Cluster.Tests/bin/Release/net11.0/', import.meta.url));
 const journalTool = `${built}RaftAkka.Persistence.Server.dll`;
 
@@ -23,7 +22,8 @@ function start(...words) {
 }
 
 const shop = start(`${built}RaftAkka.Cluster.Tests.dll`, 'page');
-const tab = await openTab();
+const browser = startChromium();
+const tab = await openTab(browser);
 const tools = [];
 
 async function openPageOf(...words) {
@@ -36,10 +36,7 @@ async function plant(fault) {
   assert.equal(await shop.next(), `done: ${fault}`);
 }
 
-async function expect(...texts) {
-  for (const text of texts)
-    if (!await tab.says(text)) assert.fail(`The page does not say: ${text}\n${await tab.evaluate('document.body.innerText')}`);
-}
+const { expect, look } = tab;
 
 const click = (selector, text) =>
   tab.evaluate(`[...document.querySelectorAll(${JSON.stringify(selector)})].find(one => one.textContent.includes(${JSON.stringify(text)})).click()`);
@@ -51,23 +48,7 @@ async function lookUp(name, id) {
   await click('#lookup-form button', 'Look up');
 }
 
-// At each width, nothing may be beyond the screen's edge, or hidden in a table that scrolls.
-async function look(name) {
-  for (const [width, scheme] of [[1280, 'light'], [390, 'dark']]) {
-    await tab.setScreen(width, scheme);
-    await tab.savePicture(`${pictures}/${name}-${width}-${scheme}.png`);
-    const tooWide = "[...document.querySelectorAll('html, .scroll')].filter(one => one.scrollWidth > one.clientWidth).length";
-    assert.equal(await tab.evaluate(tooWide), 0, `${name} is wider than ${width} pixels`);
-  }
-
-  assert.equal(await tab.evaluate("document.querySelectorAll('main img, main script').length"), 0, 'A text has become markup.');
-  assert.doesNotMatch(await tab.evaluate('document.body.textContent'), /\u202e/, 'A text can reorder others.');
-  assert.deepEqual(await tab.evaluate('errors'), []);
-  console.log(`ok: ${name}`);
-}
-
 try {
-  mkdirSync(pictures, { recursive: true });
   const [page, seed] = [await shop.next(), await shop.next()];
   await tab.open(page.slice(0, -1));
   await expect('3 of 3 ready', 'No problems.', ' s old', '3 of 3 servers answer');
@@ -137,10 +118,8 @@ try {
   assert.deepEqual(await textsOf('#picture .problem'), ['no answer']);
   assert.deepEqual(await textsOf('tr.silent [data-title=Disk]'), ['unknown']);
 } finally {
-  await tab.close();
+  await browser.close();
   for (const tool of tools) tool.child.kill();
   shop.child.stdin.end();
   await Promise.all([shop, ...tools].map(({ ended }) => ended));
 }
-
-console.log(`The pictures are in ${pictures}.`);

@@ -9,7 +9,7 @@ export function startChromium() {
   const profile = mkdtempSync(join(tmpdir(), 'page-browser-'));
   const browser = spawn(process.env.CHROMIUM ?? 'chromium', [
     '--headless', '--disable-gpu', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run',
-    '--no-proxy-server', '--hide-scrollbars',
+    '--disable-quic', '--no-proxy-server', '--hide-scrollbars',
     '--remote-debugging-pipe', `--user-data-dir=${profile}`, ...process.getuid() === 0 ? ['--no-sandbox'] : [],
   ], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
 

@@ -115,6 +115,7 @@ public static class OrderApi
 
     // An id must fit into one segment of a path.
     private static void RequireId(string id, string what) => Require(
-        id is { Length: >= 1 and <= 40 } and not ("." or "..") && !id.Any(one => one is '/' or '\0'),
-        $"{what} must have 1 to 40 characters without a slash, and cannot be one or two dots.");
+        !string.IsNullOrWhiteSpace(id) && id is { Length: <= 40 } and not ("." or "..")
+            && !id.Any(one => one is '/' or '\0'),
+        $"{what} must have 1 to 40 characters without a slash, and cannot be blank, or one or two dots.");
 }
