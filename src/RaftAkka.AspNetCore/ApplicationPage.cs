@@ -27,11 +27,15 @@ internal sealed class ApplicationPage
 
     public ApplicationPage(IServiceProvider services)
     {
-        (_services, _feeds) = (services, new ViewedFeeds(NewFeeds));
+        (_services, _feeds) = (services, new ViewedFeeds(NewFeeds, TimeProvider.System));
+        Stopping.Register(_feeds.Stop);
         _overview = new SharedAnswer(ReadOverviewAsync, TimeProvider.System);
     }
 
     private ActorSystem System => _services.GetRequiredService<ActorSystem>();
+
+    private CancellationToken Stopping =>
+        _services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
 
     private bool HasCluster => _services.GetService<ActorSystem>()?.HasExtension<RaftCluster>() == true;
 
@@ -39,9 +43,8 @@ internal sealed class ApplicationPage
     {
         if (!await RequireClusterAsync(context)) return;
 
-        // The web server would wait for this endless answer before it stops.
-        var stopping = _services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        await using var abort = stopping.Register(context.Abort);
+        // The web server would wait for an endless answer before it stops.
+        await using var abort = Stopping.Register(context.Abort);
         await _feeds.ViewAsync(feeds => LivePage.SendEventsAsync(context, feeds));
     }
 
@@ -76,6 +79,9 @@ internal sealed class ApplicationPage
     }
 
     // The shared answer makes one call at a time.
-    private async Task<byte[]> ReadOverviewAsync() => JsonSerializer.SerializeToUtf8Bytes(
-        await (_survey ??= new ApplicationSurvey(System)).ReadAsync(), JsonSerializerOptions.Web);
+    private async Task<byte[]> ReadOverviewAsync()
+    {
+        _survey ??= new ApplicationSurvey(System, RaftCluster.Get(System).JournalGroup.Client);
+        return JsonSerializer.SerializeToUtf8Bytes(await _survey.ReadAsync(), JsonSerializerOptions.Web);
+    }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Akka.Actor;
 using Microsoft.AspNetCore.Http;
@@ -9,7 +10,9 @@ using RaftAkka.Tool.Live;
 
 namespace RaftAkka.AspNetCore;
 
-/// <summary>Answers <c>aggregate/LIST?name=…&amp;id=…&amp;page=…</c> with one page of that list.</summary>
+/// <summary>
+/// Answers <c>aggregate/LIST?name=…&amp;id=…&amp;version=…&amp;page=…</c> with one page of that list.
+/// </summary>
 internal sealed class LookupRoute
 {
     private readonly ReplayTurns _turns = new();
@@ -38,14 +41,22 @@ internal sealed class LookupRoute
             context, JsonSerializer.SerializeToUtf8Bytes(page, JsonSerializerOptions.Web));
     }
 
+    private static long VersionIn(IQueryCollection query) => $"{query["version"]}" switch
+    {
+        "" => long.MaxValue,
+        var text when long.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0 =>
+            number,
+        _ => throw new ArgumentException("Expected a version of at least 1, or none for the latest."),
+    };
+
     private Task<LookupPage> ReadAsync(HttpContext context, ActorSystem system)
     {
         var (query, left) = (context.Request.Query, context.RequestAborted);
         var lookup = AggregateLookup.Of(system, $"{query["name"]}", $"{query["id"]}");
         return context.GetRouteValue("list") switch
         {
-            "state" => lookup.ReadStateAsync(_turns, left),
-            "events" => lookup.ReadEventsAsync(query["page"], left),
+            "state" => lookup.ReadStateAsync(VersionIn(query), _turns, left),
+            "events" => lookup.ReadEventsAsync(VersionIn(query), query["page"], left),
             "incoming" => lookup.ReadIncomingAsync(query["page"], left),
             "outgoing" => lookup.ReadOutgoingAsync(query["page"], left),
             _ => throw new ArgumentException("Expected the list state, events, incoming or outgoing."),

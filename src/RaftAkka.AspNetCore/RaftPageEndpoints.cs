@@ -16,7 +16,7 @@ public static class RaftPageEndpoints
 
     /// <summary>
     /// Serves the live page: the problems of all instances, the Raft servers, and the state, events and
-    /// pending messages of each aggregate. The page only reads, and does no work while nobody has it open.
+    /// pending messages of each aggregate. The page only reads, and only works while somebody uses it.
     /// Below its path, <c>health</c> has this instance's health checks with their reasons, as JSON.
     /// </summary>
     /// <remarks>

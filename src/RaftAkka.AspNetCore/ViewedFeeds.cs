@@ -3,12 +3,16 @@ using RaftAkka.Tool.Live;
 namespace RaftAkka.AspNetCore;
 
 /// <summary>
-/// Observes the Raft groups from the first viewer until the last one has left. Thread-safe.
+/// Observes the Raft groups from the first viewer until none has come for some time. Thread-safe.
 /// </summary>
-internal sealed class ViewedFeeds(Func<List<LiveFeed>> create)
+internal sealed class ViewedFeeds(Func<List<LiveFeed>> create, TimeProvider clock)
 {
+    /// <summary>A browser lets a tab in the background poll only once a minute.</summary>
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
+
     private readonly Lock _lock = new();
     private List<LiveFeed> _feeds = [];
+    private ITimer? _idle;
     private int _viewers;
 
     /// <param name="view">Reads the feeds, and ends when its viewer leaves.</param>
@@ -17,7 +21,7 @@ internal sealed class ViewedFeeds(Func<List<LiveFeed>> create)
         List<LiveFeed> feeds;
         lock (_lock)
         {
-            if (_viewers == 0) (_feeds = create()).ForEach(feed => feed.Start());
+            if (_feeds is []) (_feeds = create()).ForEach(feed => feed.Start());
             _viewers++;
             feeds = _feeds;
         }
@@ -29,11 +33,28 @@ internal sealed class ViewedFeeds(Func<List<LiveFeed>> create)
         finally
         {
             lock (_lock)
-                if (--_viewers == 0)
-                {
-                    _feeds.ForEach(feed => feed.Dispose());
-                    _feeds = [];
-                }
+            {
+                _viewers--;
+                _idle?.Dispose();
+                _idle = clock.CreateTimer(_ => OnIdle(), null, IdleTimeout, Timeout.InfiniteTimeSpan);
+            }
         }
+    }
+
+    /// <summary>Stops observing until the next viewer.</summary>
+    public void Stop()
+    {
+        lock (_lock)
+        {
+            _idle?.Dispose();
+            _feeds.ForEach(feed => feed.Dispose());
+            _feeds = [];
+        }
+    }
+
+    private void OnIdle()
+    {
+        lock (_lock)
+            if (_viewers == 0) Stop();
     }
 }

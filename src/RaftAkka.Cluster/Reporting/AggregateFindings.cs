@@ -13,12 +13,7 @@ namespace RaftAkka.Cluster.Reporting;
 /// <summary>The problems of one class of aggregates at this instance, for the live page.</summary>
 internal static class AggregateFindings
 {
-    // The journal counts the others.
-    private const int MessagesMax = 3;
     private const int TraceLengthMax = 4_000;
-
-    /// <summary>The key of a pending message's or reminder's finding.</summary>
-    public static string KeyOf(StoredReminder message) => $"message/{message.Token:x}/{message.Due:x}";
 
     public static async Task<List<Finding>> OfAsync(AggregateRegion region, CancellationToken token)
     {
@@ -28,7 +23,7 @@ internal static class AggregateFindings
         try
         {
             await foreach (var failed in region.Services.FailingMessages.ListPendingAsync(token)
-                .Take(MessagesMax).ConfigureAwait(false))
+                .Take(MessageFindings.SingleMax).ConfigureAwait(false))
                 findings.Add(OfMessage(region, failed.Failure, failed.Pending));
         }
         catch (Exception e) when (JournalSurveyor.IsFailure(e))
@@ -45,18 +40,20 @@ internal static class AggregateFindings
         var finding = new Finding(
             $"aggregates/{type.Name}/{kind}/{id}", TitleOf(kind, type.Name),
             MessageText.Line(string.Join(' ', sentences)));
-        return id is null ? finding : finding with
-        {
-            Text = $"{finding.Text} Check what that code waits for. A handler counts as failed after "
-                + $"{JournalFindings.Age(type.Options.HandlerTimeout.Ticks)}, its HandlerTimeout.",
-            Aggregate = new(type.Name, id),
-        };
+        if (id is null) return finding;
+
+        var advice = kind == AggregateProblem.SlowLoad
+            ? "A load waits for the journal, and then runs Apply for each event since the last snapshot."
+            : "Check what that code waits for. A handler counts as failed after "
+                + $"{JournalFindings.Age(type.Options.HandlerTimeout.Ticks)}, its HandlerTimeout.";
+        return finding with { Text = $"{finding.Text} {advice}", Aggregate = new(type.Name, id) };
     }
 
     private static string TitleOf(AggregateProblem kind, string name) => kind switch
     {
         AggregateProblem.SlowHandler => $"A handler of '{name}' hangs",
-        AggregateProblem.MoreSlowHandlers => $"More handlers of '{name}' hang",
+        AggregateProblem.SlowLoad => $"An aggregate of '{name}' loads slowly",
+        AggregateProblem.MoreSlowHandlers => $"More handlers or loads of '{name}' are slow",
         AggregateProblem.TimedOutHandler => $"A handler of '{name}' has timed out",
         AggregateProblem.NotLoaded => $"An aggregate of '{name}' cannot be loaded",
         AggregateProblem.Overloaded => $"The aggregates of '{name}' are overloaded",
@@ -80,7 +77,7 @@ internal static class AggregateFindings
         var lines = failure.Cause is { } cause ? $"{UserFailure.Printable(cause)}".Split('\n') : [];
         var trace = string.Join('\n', lines.Select(line => MessageText.Line(line.TrimEnd())));
         return new Finding(
-            KeyOf(pending), $"The {type.Describe(id)} cannot handle the {what}",
+            MessageFindings.KeyOf(pending), $"The {type.Describe(id)} cannot handle the {what}",
             $"{failure.Reason} It was due {JournalFindings.Age(now - pending.Due)} ago. Attempt "
             + $"{(pending.Status?.Failures ?? pending.Attempts) + 1} comes {when}.")
         {

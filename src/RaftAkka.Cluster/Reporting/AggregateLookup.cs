@@ -45,26 +45,31 @@ internal sealed class AggregateLookup(
     }
 
     /// <summary>The state, as this release computes it.</summary>
-    public async Task<LookupPage> ReadStateAsync(ReplayTurns turns, CancellationToken token)
+    /// <param name="upTo">The state is that of this version, unless the history is shorter.</param>
+    /// <param name="turns">Limits the replays.</param>
+    /// <param name="token">Ends the wait.</param>
+    public async Task<LookupPage> ReadStateAsync(long upTo, ReplayTurns turns, CancellationToken token)
     {
-        var version = (await ReadStatusAsync(token).ConfigureAwait(false)).Highest;
-        if (version == 0) return new([]) { Note = DescribeAbsence() };
+        var highest = (await ReadStatusAsync(token).ConfigureAwait(false)).Highest;
+        if (highest == 0) return new([]) { Note = DescribeAbsence() };
 
+        var version = Math.Min(upTo, highest);
+        var facts = version < highest ? $"version {version} of {highest}" : $"version {version}";
         var query = new EarlierQuery(services, id, version, state => Task.FromResult(Encode(state)));
         var outcome = await turns.RunAsync(services.Type.PersistenceIdOf(id), query, token)
             .ConfigureAwait(false);
         return outcome is Answered { Answer: var (name, bytes) }
-            ? new([entries.Of(TypedValueSerializer.Id, name, bytes, $"version {version}")])
+            ? new([entries.Of(TypedValueSerializer.Id, name, bytes, facts)])
             : LookupPage.OfFailure(((Failed)outcome).Reason);
     }
 
-    /// <summary>The events as they are stored, the newest first.</summary>
+    /// <summary>The events up to a version as they are stored, the newest first.</summary>
     /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
-    public async Task<LookupPage> ReadEventsAsync(string? page, CancellationToken token)
+    public async Task<LookupPage> ReadEventsAsync(long upTo, string? page, CancellationToken token)
     {
         // The name of a page has its last event, and the journal's offset when the list began.
         var status = await ReadStatusAsync(token).ConfigureAwait(false);
-        var (last, began) = page is null ? (status.Highest, status.Gaps.LastOffset)
+        var (last, began) = page is null ? (Math.Min(upTo, status.Highest), status.Gaps.LastOffset)
             : page.Split('.') is [var number, var offset] ? (NumberIn(number), NumberIn(offset))
             : throw UnknownPage();
         if (last > status.Highest || !CommittedState.IsSameHistory(status.Gaps, began)) return Replaced;
@@ -161,7 +166,13 @@ internal sealed class AggregateLookup(
             + (pending.CountedAttempts is > 0 and var count ? $", not handled after attempt {count}" : "")
             + (pending.Status is { IsParked: true } ? ", parked" : "");
         var entry = entries.Of(raw.SerializerId, raw.Manifest, raw.Payload, facts, raw.Headers);
-        return entry with { Time = raw.Due, Aggregate = which.Link };
+        return entry with
+        {
+            Time = raw.Due,
+            Aggregate = which.Link,
+            Error = pending.Status is { Error: not "" and var error } ? MessageText.Line(error) : null,
+            Commands = pending.Status is { IsTroubled: true } ? MessageAdvice.For(pending) : [],
+        };
     }
 
     private Task<DecisionStatus> ReadStatusAsync(CancellationToken token) =>

@@ -5,7 +5,7 @@ namespace RaftAkka.Cluster.Reporting;
 
 /// <summary>The first screen of an application's live page. Its scripts read this as JSON.</summary>
 /// <param name="Findings">What is wrong anywhere, with one entry for each cause.</param>
-/// <param name="Instances">The members of the Akka cluster.</param>
+/// <param name="Instances">The members of the Akka cluster, and the missing instances.</param>
 /// <param name="Journal">Null if the journal has not answered.</param>
 internal sealed record ApplicationOverview(
     IReadOnlyList<Finding> Findings, IReadOnlyList<ApplicationOverview.Instance> Instances,
@@ -19,21 +19,24 @@ internal sealed record ApplicationOverview(
         IReadOnlyList<InstanceAnswer> answers, JournalSurvey survey, IEnumerable<AggregateRoute> routes)
     {
         var reported = Merge(answers);
+        var messages = new MessageFindings(survey, routes, reported);
         var judged = answers.OfType<InstanceAnswer.Reported>().SelectMany(one => one.Report.Consumers);
-        var stored = new StoredFindings(survey, routes);
+        var stored = new StoredFindings(survey);
 
         // The journal tells whether a projection or a view fails, is paused or lags.
         var titles = JournalFindings.Of(survey).DistinctBy(one => one.Key).ToDictionary(one => one.Key);
         return new ApplicationOverview(
             [
-                .. reported.Select(one => one with
+                .. reported.Where(one => !MessageFindings.IsOfMessage(one)).Select(one => one with
                 {
                     Title = titles.GetValueOrDefault(one.Key, one).Title,
                     Text = $"{one.Text} {stored.AdviceFor(one.Key)}".TrimEnd(),
                 }),
                 .. stored.Beyond([.. reported.Select(one => one.Key)], [.. judged]),
+                .. messages.All(),
             ],
-            [.. answers.Select(InstanceOf)], JournalPanels.Of(survey));
+            [.. answers.Select(InstanceOf)],
+            JournalPanels.Of(survey) with { Failing = messages.Failing, Overdue = messages.Overdue });
     }
 
     /// <summary>The overview while the journal does not answer.</summary>
@@ -48,6 +51,7 @@ internal sealed record ApplicationOverview(
             InstanceAnswer.Reported { Report: var own } => (own.IsReady ? "ready" : "not ready", own.Version),
             InstanceAnswer.WithoutReports => ("no report", ""),
             InstanceAnswer.Outside => ("not joined", ""),
+            InstanceAnswer.Missing => ("missing", ""),
             _ => ("no answer", ""),
         };
         return new Instance(answer.Name, answer.Address, state, version, answer.IsSelf);
@@ -72,7 +76,8 @@ internal sealed record ApplicationOverview(
 
     private static IEnumerable<Finding> FindingsOf(InstanceAnswer answer)
     {
-        var (name, key) = (answer.Name, $"instance/{answer.Address}");
+        // The Raft server of a dead instance is silent too. Both have one key, so they become one entry.
+        var (name, key, silence) = (answer.Name, $"instance/{answer.Address}", $"silent/{answer.Name}");
         switch (answer)
         {
             case InstanceAnswer.Reported { Report: var report }:
@@ -84,8 +89,13 @@ internal sealed record ApplicationOverview(
                 break;
             case InstanceAnswer.Silent silent:
                 yield return new(
-                    key, $"The instance {name} gives no answer",
+                    silence, $"The instance {name} gives no answer",
                     $"{silent.Reason} Its problems are unknown. Check that it runs, and the network.");
+                break;
+            case InstanceAnswer.Missing:
+                yield return new(
+                    silence, $"The instance {name} is missing",
+                    "It hosts a Raft server, but is not in the Akka cluster. If this lasts, see its log.");
                 break;
             case InstanceAnswer.Outside:
                 yield return new(

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Client;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Queries;
@@ -9,21 +10,27 @@ namespace RaftAkka.Cluster.Reporting;
 internal sealed class ApplicationSurvey
 {
     private static readonly TimeSpan Timeout = InstanceReporter.Timeout + TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly ActorSystem _system;
+    private readonly RaftClient _group;
     private readonly RaftReminders _reminders;
     private readonly InstanceSurvey _instances;
     private readonly JournalSurveyor _journal;
+    private readonly MissingInstances _missing = new();
+    private IReadOnlyList<MemberStatus> _servers = [];
 
-    public ApplicationSurvey(ActorSystem system)
+    /// <param name="system">The application's actor system.</param>
+    /// <param name="group">The client of the journal's Raft group.</param>
+    public ApplicationSurvey(ActorSystem system, RaftClient group)
     {
-        (_system, _reminders) = (system, RaftReminders.Get(system));
+        (_system, _group, _reminders) = (system, group, RaftReminders.Get(system));
         _instances = new InstanceSurvey(system, Timeout);
         var client = JournalConnection.Of(system, _reminders.Settings.Journal).Client;
         _journal = new(client, TimeProvider.System)
         {
             MaxBackoff = _reminders.Settings.MaxBackoff,
-            ParkedMax = 3,
+            TroubledMax = 100,
             OwnQueues = _reminders.Recipients.Queues,
         };
     }
@@ -31,7 +38,7 @@ internal sealed class ApplicationSurvey
     public async Task<ApplicationOverview> ReadAsync()
     {
         var routes = AggregateRoute.AllOf(_system);
-        var answers = _instances.AskAllAsync();
+        var answers = AskInstancesAsync();
         ApplicationOverview overview;
         try
         {
@@ -46,5 +53,21 @@ internal sealed class ApplicationSurvey
         }
 
         return overview with { Aggregates = [.. routes.Select(route => route.Name)] };
+    }
+
+    private async Task<List<InstanceAnswer>> AskInstancesAsync()
+    {
+        var answers = _instances.AskAllAsync();
+        try
+        {
+            var status = await _group.AskAsync(new StatusCall(StatusTimeout), default).ConfigureAwait(false);
+            _servers = status.Servers;
+        }
+        catch (RaftClientException)
+        {
+            // The last known servers stay. The survey of the journal reports the failure.
+        }
+
+        return _missing.AddTo(await answers.ConfigureAwait(false), _servers);
     }
 }

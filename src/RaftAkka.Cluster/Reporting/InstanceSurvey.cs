@@ -23,6 +23,9 @@ internal abstract record InstanceAnswer(string Name, string Address)
     /// <summary>It has registered in the store, but is no member, so it is not asked.</summary>
     public sealed record Outside(string Address) : InstanceAnswer(Address, Address);
 
+    /// <summary>It hosts a Raft server, but is no member of the Akka cluster.</summary>
+    public sealed record Missing(string Name) : InstanceAnswer(Name, Address: "");
+
     public sealed record Silent(string Name, string Address, string Reason) : InstanceAnswer(Name, Address);
 }
 
@@ -49,7 +52,7 @@ internal sealed class InstanceSurvey(ActorSystem system, TimeSpan timeout)
         _names = members.Zip(answers).ToDictionary(pair => pair.First, pair => pair.Second.Name);
         var outside = RaftFormation.Get(system).Applicants.Except(members.Select(member => member.Address))
             .Select(address => new InstanceAnswer.Outside(TextOf(address)));
-        return [.. answers.Concat(outside).OrderBy(answer => answer.Name, StringComparer.Ordinal)];
+        return [.. answers, .. outside];
     }
 
     private static string TextOf(Address address) => $"{address.Host}:{address.Port}";

@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Akka.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Headers;
@@ -13,7 +15,7 @@ namespace RaftAkka.Cluster.Reporting;
 /// <summary>
 /// Makes stored values readable. JSON needs no class, so it also shows what this release cannot load.
 /// </summary>
-internal sealed class LookupEntries(Serialization serializers)
+internal sealed partial class LookupEntries(Serialization serializers)
 {
     private const int ContentLengthMax = 20_000;
 
@@ -39,6 +41,15 @@ internal sealed class LookupEntries(Serialization serializers)
     private static string Visible(string text) =>
         Encoding.UTF8.GetString(JsonText.EscapeInvisible(Encoding.UTF8.GetBytes(text)));
 
+    // Each of .NET's encoders escapes all characters beyond U+FFFF. Only the invisible ones should stay so.
+    private static string WithEmoji(string json) => EscapedPair().Replace(json, escape =>
+        Regex.Unescape(escape.Value) is [_, _] pair
+        && CharUnicodeInfo.GetUnicodeCategory(pair, 0) != UnicodeCategory.Format ? pair : escape.Value);
+
+    // It also matches an escaped backslash, because no escape begins at the second character of that.
+    [GeneratedRegex(@"\\\\|\\uD[89AB]..\\uD[C-F]..")]
+    private static partial Regex EscapedPair();
+
     private (string Name, string Text) Read(int serializer, string manifest, byte[] payload)
     {
         var name = StoredType.Of(serializer, manifest, payload).Name;
@@ -46,7 +57,7 @@ internal sealed class LookupEntries(Serialization serializers)
         {
             try
             {
-                return (name, EventJson.Read(serializer, payload).ToJsonString(Json));
+                return (name, WithEmoji(EventJson.Read(serializer, payload).ToJsonString(Json)));
             }
             catch (NotSupportedException)
             {

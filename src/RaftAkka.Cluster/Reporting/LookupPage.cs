@@ -32,4 +32,10 @@ internal sealed record LookupEntry(string Name, string Facts, string Content)
 
     /// <summary>The recipient of a message.</summary>
     public AggregateLink? Aggregate { get; init; }
+
+    /// <summary>The last error of a message.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>What an operator can do with a failing or parked message.</summary>
+    public IReadOnlyList<FindingCommand> Commands { get; init; } = [];
 }

@@ -27,9 +27,15 @@ internal static class MessageAdvice
 
     /// <param name="className">Empty for all classes.</param>
     /// <param name="state">Empty for all states.</param>
-    public static string List(string className, string state = "") => Command("messages list")
-        + (className is "" ? "" : $" --class{(className.StartsWith('-') ? '=' : ' ')}{Quote(className)}")
-        + (state is "" ? "" : $" --state {state}");
+    public static string List(string className, string state = "") =>
+        Command("messages list") + Filter(className, state);
+
+    /// <summary>What an operator can do with all failing or all parked messages of a class.</summary>
+    public static List<FindingCommand> ForAll(string className, string state) =>
+    [
+        new("List them", List(className, state)),
+        new("Run them now", Command("messages retry --all") + Filter(className, state)),
+    ];
 
     /// <summary>What an operator can do with a failing or parked message.</summary>
     public static List<FindingCommand> For(StoredReminder message)
@@ -46,6 +52,10 @@ internal static class MessageAdvice
         word is not "" && !word.AsSpan().ContainsAnyExcept(Plain) ? word
         : word.EnumerateRunes().Any(IsHidden) ? $"$'{string.Concat(word.EnumerateRunes().Select(Escape))}'"
         : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static string Filter(string className, string state) =>
+        (className is "" ? "" : $" --class{(className.StartsWith('-') ? '=' : ' ')}{Quote(className)}")
+        + (state is "" ? "" : $" --state {state}");
 
     // A terminal or a clipboard would change these. A backtick would end the command within a sentence.
     private static bool IsHidden(Rune rune) => rune.Value == '`' || Rune.GetUnicodeCategory(rune)

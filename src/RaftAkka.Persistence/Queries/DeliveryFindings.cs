@@ -13,23 +13,18 @@ internal static class DeliveryFindings
 {
     private const string Waits = "Commands still run, and new messages wait in the journal.";
 
-    public static IEnumerable<Finding> Of(Deliveries deliveries)
-    {
-        var (pauses, queues) = deliveries;
-        if (pauses.IsAll)
-            yield return new(
-                "paused", "All messages, reminders and projections are paused",
-                $"{CauseOf(pauses)}{Waits} `{MessageAdvice.Command("messages resume")}` ends the pause.");
+    /// <summary>Each finding has its command in its text.</summary>
+    public static IEnumerable<Finding> Of(Deliveries deliveries) =>
+    [
+        .. OfPauses(deliveries, (finding, line, effect) =>
+            finding with { Text = $"{finding.Text} `{line}` {effect}." }),
+        .. deliveries.Queues.Where(one => one.Parked > 0).GroupBy(one => RegionOf(one.Queue))
+            .Select(same => OfParked(same.Key, same.Sum(one => one.Parked))),
+    ];
 
-        foreach (var name in pauses.Classes.Select(name => RegionOf(name, queues)).Distinct())
-            yield return new(
-                $"paused/{name}", $"The messages and reminders for {Describe(name)} are paused",
-                name is "" ? $"{Waits} `{MessageAdvice.List("")}` names the pauses."
-                : $"{Waits} `{MessageAdvice.Command("messages resume", name)}` ends the pause.");
-
-        foreach (var same in queues.Where(one => one.Parked > 0).GroupBy(one => RegionOf(one.Queue)))
-            yield return OfParked(same.Key, same.Sum(one => one.Parked));
-    }
+    /// <summary>Only the pauses, each with a command that the page shows in a box.</summary>
+    public static IEnumerable<Finding> OfPauses(Deliveries deliveries) => OfPauses(
+        deliveries, (finding, line, effect) => finding with { Commands = [new($"This {effect}", line)] });
 
     /// <summary>The findings as sentences; null if there is none.</summary>
     public static string? TextOf(Deliveries deliveries) =>
@@ -39,6 +34,24 @@ internal static class DeliveryFindings
 
     /// <summary>The class of a queue; empty for a named actor.</summary>
     public static string RegionOf(string queue) => queue.EndsWith('/') ? queue[..^1] : "";
+
+    private static IEnumerable<Finding> OfPauses(
+        Deliveries deliveries, Func<Finding, string, string, Finding> withCommand)
+    {
+        var (pauses, queues) = deliveries;
+        if (pauses.IsAll)
+            yield return withCommand(
+                new("paused", "All messages, reminders and projections are paused", CauseOf(pauses) + Waits),
+                MessageAdvice.Command("messages resume"), "ends the pause");
+
+        foreach (var name in pauses.Classes.Select(name => RegionOf(name, queues)).Distinct())
+        {
+            var finding = new Finding(
+                $"paused/{name}", $"The messages and reminders for {Describe(name)} are paused", Waits);
+            yield return name is "" ? withCommand(finding, MessageAdvice.List(""), "names the pauses")
+                : withCommand(finding, MessageAdvice.Command("messages resume", name), "ends the pause");
+        }
+    }
 
     private static string CauseOf(Pauses pauses) => pauses.Cause switch
     {

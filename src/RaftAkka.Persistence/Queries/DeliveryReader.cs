@@ -45,13 +45,13 @@ internal sealed class DeliveryReader(JournalClient journal, TimeProvider clock, 
             [.. own.SelectMany(one => one.Queues).DistinctBy(counts => counts.Queue)]);
     }
 
-    /// <summary>Reads one page of a queue's failing and parked messages, and keeps a few parked.</summary>
-    public async Task<IEnumerable<StoredReminder>> FindParkedAsync(
+    /// <summary>Reads one page of a queue's failing and parked messages, and keeps the first.</summary>
+    public async Task<IEnumerable<StoredReminder>> FindTroubledAsync(
         string queue, int countMax, CancellationToken token)
     {
         byte[] name = Encoding.UTF8.GetBytes(queue), prefix = queue.EndsWith('/') ? name : [.. name, 0xFF];
         var page = await journal.QueryIfKnownAsync(new ListTroubled(prefix), token).ConfigureAwait(false);
-        return (page ?? []).Where(one => one.Status is { IsParked: true }).Take(countMax);
+        return (page ?? []).Take(countMax);
     }
 
     private async Task<Deliveries> ReadAsync(string prefix, CancellationToken token)

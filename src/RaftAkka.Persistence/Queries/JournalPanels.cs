@@ -16,6 +16,9 @@ internal sealed record JournalPanels(
     // The journal keeps the reports of up to a thousand stopped copies for each view.
     private const int CopiesMax = 50;
 
+    /// <summary>The number of failing messages and reminders, on a page that lists them.</summary>
+    public long Failing { get; init; }
+
     /// <summary>The number of parked messages and reminders.</summary>
     public long Parked { get; init; }
 
@@ -60,7 +63,8 @@ internal sealed record JournalPanels(
         };
 
     private static View ViewOf(ListedCopy copy, DateTimeOffset now) => new(
-        copy.View, new CopyId(copy.Id).Server ?? copy.Report.Place.Split(':')[0], StateOf(copy.Report, now),
+        copy.View, new CopyId(copy.Id).Server ?? copy.Report.Place.Split(':')[0],
+        now.UtcTicks - copy.Report.Time > CopyReport.Lifetime.Ticks ? "silent" : StateOf(copy.Report, now),
         copy.Report.LagTicks / TimeSpan.TicksPerSecond, copy.Report.Offset,
         Math.Max(now.UtcTicks - copy.Report.Time, 0) / TimeSpan.TicksPerSecond);
 

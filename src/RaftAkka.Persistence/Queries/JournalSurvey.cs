@@ -24,8 +24,8 @@ internal sealed record JournalSurvey(
     /// <summary>The pauses, and the numbers of failing and parked messages.</summary>
     public Deliveries Deliveries { get; init; } = DeliveryReader.Nothing;
 
-    /// <summary>Some of the parked messages.</summary>
-    public IReadOnlyList<StoredReminder> Parked { get; init; } = [];
+    /// <summary>Some of the failing and parked messages.</summary>
+    public IReadOnlyList<StoredReminder> Troubled { get; init; } = [];
 
     /// <summary>Sentences about what the survey may have missed. None of them is a problem.</summary>
     public IEnumerable<string> Limits()
@@ -48,7 +48,7 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
 
     // A fail-over explains a second attempt.
     private const int AttemptsMin = 3;
-    private const int ParkedQueuesMax = 5;
+    private const int TroubledQueuesMax = 5;
 
     // Servers log what they refuse, so a refused query is not repeated for this time.
     private static readonly TimeSpan RefusalMemory = TimeSpan.FromMinutes(10);
@@ -56,8 +56,8 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
     private readonly Dictionary<string, long> _forbiddenAt = [];
     private DeliveryReader? _deliveries;
 
-    /// <summary>How many parked messages of each class it reads.</summary>
-    public int ParkedMax { get; init; }
+    /// <summary>How many failing and parked messages of each class it reads.</summary>
+    public int TroubledMax { get; init; }
 
     /// <summary>The queues that a role which is limited to some names may search.</summary>
     public Func<string[]> OwnQueues { get; init; } = () => [];
@@ -88,15 +88,16 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
         var skips = await journal.ListSkipsAsync(views?.Marks.SkipRevision ?? 0, token).ConfigureAwait(false);
         _deliveries ??= new(journal, clock, OwnQueues);
         var deliveries = await _deliveries.ReadAsync(token).ConfigureAwait(false);
-        var parked = await Task.WhenAll(deliveries.Queues.Where(one => one.Parked > 0 && ParkedMax > 0)
-            .Take(ParkedQueuesMax).Select(one => _deliveries.FindParkedAsync(one.Queue, ParkedMax, token)))
+        var troubled = await Task.WhenAll(deliveries.Queues
+            .Where(one => one.Failing + one.Parked > 0 && TroubledMax > 0).Take(TroubledQueuesMax)
+            .Select(one => _deliveries.FindTroubledAsync(one.Queue, TroubledMax, token)))
             .ConfigureAwait(false);
         return new JournalSurvey(now, overdue ?? new([], false), projections ?? [], views?.Copies ?? [])
         {
             Refused = refused,
             Skips = skips,
             Deliveries = deliveries,
-            Parked = [.. parked.SelectMany(some => some)],
+            Troubled = [.. troubled.SelectMany(some => some)],
         };
     }
 

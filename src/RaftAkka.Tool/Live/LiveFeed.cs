@@ -82,14 +82,16 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     public void Start() => _ = Task.Run(ObserveAsync);
 
     /// <summary>Adds a viewer. Dispose it when it leaves.</summary>
+    /// <param name="loadAfter">The viewer already has the load up to this Unix time, in milliseconds.</param>
     /// <returns>Null if there are too many.</returns>
-    public Viewer? TryJoin()
+    public Viewer? TryJoin(long loadAfter = 0)
     {
         lock (_lock)
         {
             if (_isDisposed || _viewers.Count >= ViewersMax) return null;
 
-            var before = LiveEvent.Encode("history", new EarlierObservations(history.Load, history.Changes));
+            var load = history.Load.Where(sample => sample.At.ToUnixTimeMilliseconds() > loadAfter).ToList();
+            var before = LiveEvent.Encode("history", new EarlierObservations(load, history.Changes));
             var viewer = new Viewer(_last.Bytes, before, _last, Leave);
             _viewers.Add(viewer);
             return viewer;

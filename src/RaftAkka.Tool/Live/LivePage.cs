@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
@@ -22,6 +23,7 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
         ["/page/table.js"] = ("table.js", "text/javascript; charset=utf-8"),
         ["/page/ask.js"] = ("ask.js", "text/javascript; charset=utf-8"),
         ["/page/chart.js"] = ("chart.js", "text/javascript; charset=utf-8"),
+        ["/page/feed.js"] = ("feed.js", "text/javascript; charset=utf-8"),
         ["/page/findings.js"] = ("findings.js", "text/javascript; charset=utf-8"),
         ["/page/lookup.js"] = ("lookup.js", "text/javascript; charset=utf-8"),
         ["/page/overview.js"] = ("overview.js", "text/javascript; charset=utf-8"),
@@ -75,11 +77,17 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
         return true;
     }
 
-    /// <summary>Sends the events of the group that the request names, until the viewer leaves.</summary>
+    /// <summary>
+    /// Sends the events of the group that the request names, until the viewer leaves. With the parameter
+    /// <c>after</c>, a Unix time in milliseconds, it only sends one picture and the history, whose load
+    /// begins after that time. The page polls so, because all tabs of a browser share six connections.
+    /// </summary>
     public static async Task SendEventsAsync(HttpContext context, IReadOnlyList<LiveFeed> feeds)
     {
         var feed = feeds.FirstOrDefault(one => one.Title == context.Request.Query["group"]) ?? feeds[0];
-        using var viewer = feed.TryJoin();
+        var isPoll =
+            long.TryParse($"{context.Request.Query["after"]}", CultureInfo.InvariantCulture, out var after);
+        using var viewer = feed.TryJoin(loadAfter: after);
         if (viewer is null)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
@@ -93,7 +101,9 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, viewer.Dropped);
         try
         {
-            await foreach (var sent in viewer.EventsAsync(stop.Token)) await context.Response.Body.WriteAsync(sent, stop.Token);
+            var events = viewer.EventsAsync(stop.Token);
+            await foreach (var sent in isPoll ? events.Take(2) : events)
+                await context.Response.Body.WriteAsync(sent, stop.Token);
         }
         catch (OperationCanceledException)
         {

@@ -1,9 +1,11 @@
 using RaftAkka.Hosting.Health;
+using RaftAkka.Protocol;
+using RaftAkka.Server.Archiving;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Tool.Live;
 
-/// <summary>Lists the problems of a group's servers, with one entry for each server.</summary>
+/// <summary>Lists a group's problems, with one entry for each server and one for the backups.</summary>
 internal static class ServerFindings
 {
     /// <summary>What the leader says about a silent server belongs to the entry of that server.</summary>
@@ -14,15 +16,33 @@ internal static class ServerFindings
         {
             var advice = servers.SelectMany(other => other.Problems)
                 .Where(text => ServerProblems.AdvisesRemovalOf(id, text)).Take(1);
+            var instance = Names.IsValid(id) ? new ServerId(id).WithoutGeneration().Value : id;
             yield return new Finding(
-                $"silent/{id}", $"The server {id} does not answer", Join(server.Problems.Concat(advice)));
+                $"silent/{instance}", $"The server {id} does not answer",
+                Join(server.Problems.Concat(advice)));
         }
 
+        if (OfBackups(servers.Except(silent)) is { } backups) yield return backups;
+
         foreach (var server in servers.Except(silent))
-            if (Join(server.Problems.Where(text => !silent.Exists(one => IsAbout(one.Id, text))))
-                is not "" and var text)
+            if (Join(server.Problems.Where(IsOwn)) is not "" and var text)
                 yield return new Finding(
                     $"server/{server.Id}", $"The server {server.Id} has a problem", text);
+
+        bool IsOwn(string text) =>
+            !BackupProblems.Includes(text) && !silent.Exists(one => IsAbout(one.Id, text));
+    }
+
+    // All servers share one target, and each of their jobs fails with it. The leader writes the backups.
+    private static Finding? OfBackups(IEnumerable<ServerPicture> servers)
+    {
+        var problems = servers.OrderByDescending(server => server.Role == ServerRole.Leader)
+            .SelectMany(server => server.Problems.Select(text => (server.Id, Text: text)))
+            .Where(one => BackupProblems.Includes(one.Text)).ToList();
+        return problems is [] ? null : new Finding("backup", "The backups have a problem", problems[0].Text)
+        {
+            Details = string.Join('\n', problems.Select(one => $"{one.Id}: {one.Text}")),
+        };
     }
 
     private static bool IsAbout(string silent, string text) =>

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace RaftAkka.Tool.Live;
 
 /// <summary>
@@ -8,17 +10,29 @@ internal sealed class SharedAnswer(Func<Task<byte[]>> ask, TimeProvider clock)
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
 
+    // In an outage, an answer takes seconds. Many tabs that wait for it would use up a browser's connections.
+    // So only the viewer that has caused the question waits. The others get the last one, up to this age.
+    private static readonly TimeSpan PreviousAgeMax = TimeSpan.FromSeconds(15);
+
     private readonly Lock _lock = new();
-    private Task<byte[]>? _last;
-    private long _askedAt;
+    private Answer? _last;
+    private Answer? _previous;
 
     public Task<byte[]> GetAsync()
     {
         lock (_lock)
         {
-            if (_last is null || (_last.IsCompleted && clock.GetElapsedTime(_askedAt) >= Lifetime))
-                (_last, _askedAt) = (Task.Run(ask), clock.GetTimestamp());
-            return _last;
+            if (_last is { Json.IsCompleted: false })
+                return IsYounger(_previous, PreviousAgeMax) ? _previous.Json : _last.Json;
+
+            if (!IsYounger(_last, Lifetime))
+                (_previous, _last) = (_last, new Answer(Task.Run(ask), clock.GetTimestamp()));
+            return _last.Json;
         }
     }
+
+    private bool IsYounger([NotNullWhen(true)] Answer? answer, TimeSpan age) =>
+        answer is not null && clock.GetElapsedTime(answer.AskedAt) < age;
+
+    private sealed record Answer(Task<byte[]> Json, long AskedAt);
 }

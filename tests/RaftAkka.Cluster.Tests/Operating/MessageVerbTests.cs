@@ -99,7 +99,8 @@ public sealed class MessageVerbTests : IAsyncLifetime, IDisposable
         await _tool.FailsAsync(0, "Everything is paused", "messages", "list");
         await _tool.FailsAsync(0, "raftakka-journal messages resume customer", "messages", "resume");
 
-        await _shop.AwaitFindingAsync("for 'customer' are paused", "messages resume customer");
+        var paused = await _shop.AwaitFindingAsync("for 'customer' are paused");
+        Assert.Equal(["raftakka-journal messages resume customer"], CommandsOf(paused));
         await RequireWarningsAsync("for 'customer' are paused");
         await AwaitGaugeAsync("raft.message.paused", 1);
         Assert.Single(await RunAsync("list", "--state", "pending"));

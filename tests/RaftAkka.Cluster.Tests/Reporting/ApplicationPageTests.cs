@@ -168,6 +168,7 @@ public sealed class ApplicationPageTests : IDisposable
         Assert.Equal("""{"name":"customer","id":"ann"}""", finding["aggregate"]!.ToJsonString());
 
         foreach (var customer in (string[])["bob", "cy", "dee", "eve"]) shop.Stall(customer);
-        await shop.AwaitFindingAsync("More handlers of 'customer' hang", saying: ": 2 at this instance.");
+        await shop.AwaitFindingAsync(
+            "More handlers or loads of 'customer' are slow", saying: ": 2 at this instance.");
     }
 }

@@ -71,6 +71,40 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_history_can_be_entered_at_any_version()
+    {
+        for (var count = 0; count < 3; count++) await _shop.PlaceAsync("1", "ann");
+
+        var state = await SingleAsync("state", "order", "1&version=2");
+        Assert.Equal("version 2 of 3", (string?)state["facts"]);
+        Assert.Equal("event 1", (string?)(await SingleAsync("events", "order", "1&version=1"))["facts"]);
+        Assert.Equal(3, Assert.Single(await ReadAllAsync("events", "order", "1&version=99")).Count);
+    }
+
+    [Fact]
+    public async Task A_failing_message_has_its_error_and_its_commands()
+    {
+        _shop.Faults.OfMail["1"] = "The mailbox is full.";
+        await _shop.PlaceAsync("1", "ann");
+
+        var message = await Within.Eventually(
+            "it has failed", () => SingleAsync("incoming", "customer", "ann"), seen => seen["error"] != null);
+
+        Assert.Contains("The mailbox is full.", (string?)message["error"]);
+        Assert.Contains("messages retry customer/ann", (string?)message["commands"]![0]!["line"]);
+    }
+
+    [Fact]
+    public async Task Emoji_are_shown_and_invisible_characters_stay_escaped()
+    {
+        await _shop.PlaceAsync("1", "ann", "🎁 \U000E0041 \\uD83C\\uDF81");
+
+        var content = (string?)(await SingleAsync("events", "order", "1"))["content"];
+
+        Assert.Contains(@"🎁 \uDB40\uDC41 \\uD83C\\uDF81", content);
+    }
+
+    [Fact]
     public async Task It_needs_no_answer_from_an_aggregate_whose_handler_hangs()
     {
         await _shop.PlaceAsync("1", "ann");
@@ -132,6 +166,7 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
         Assert.Equal("event 22", (string?)(await SingleAsync("events", "order", "1"))["facts"]);
         Assert.Equal("version 22", (string?)(await SingleAsync("state", "order", "1"))["facts"]);
         Assert.Null((await _shop.GetAsync("aggregate/events?name=order&id=1"))["note"]);
+        Assert.Empty(Assert.Single(await ReadAllAsync("events", "order", "1&version=5")));
     }
 
     [Fact]
@@ -175,6 +210,7 @@ public sealed class LookupTests : IAsyncLifetime, IDisposable
             ("state?name=order", "The id is empty"), ($"events?name=order&id={new string('x', 257)}", "256"),
             ("events?name=order&id=1&page=-1", "no page"), ("incoming?name=order&id=1&page=*", "no page"),
             ("snapshots?name=order&id=1", "Expected the list"),
+            ("events?name=order&id=1&version=0", "Expected a version"),
         ];
 
         foreach (var (address, reason) in wrong)

@@ -52,20 +52,66 @@ public sealed class OverviewTests
     }
 
     [Fact]
-    public void A_message_that_an_instance_explains_is_not_listed_again_as_overdue()
+    public void A_message_that_an_instance_explains_is_not_listed_again()
     {
-        StoredReminder[] overdue =
-            [new("customers/ann", "a") { Token = 1 }, new("customers/bob", "b") { Token = 2 }];
-        var survey = Quiet with { Overdue = new([new(2, [.. overdue])], IsComplete: true) };
+        var message = Failing(1);
+        var survey = With([message]) with { Overdue = new([new(1, [message])], IsComplete: true) };
 
-        var overview =
-            Combine(survey, Report("a", new Finding(AggregateFindings.KeyOf(overdue[0]), "It fails", "")));
+        var overview = Combine(survey, Report("a", Explained(message)));
+
+        Assert.Equal("It fails", Assert.Single(overview.Findings).Title);
+        Assert.Equal((1, 0), (overview.Journal!.Failing, overview.Journal.Overdue));
+    }
+
+    [Fact]
+    public void An_overdue_message_beside_a_failing_one_has_an_entry_with_the_count_of_the_tile()
+    {
+        StoredReminder[] overdue = [Failing(1), Failing(2) with { Status = null }];
+        var survey = With([overdue[0]]) with { Overdue = new([new(2, [.. overdue])], IsComplete: true) };
+
+        var overview = Combine(survey, Report("a", Explained(overdue[0])));
 
         Assert.Equal(
-            ["It fails", "1 reminder for 'customers' is overdue, besides those above"],
+            ["It fails", "2 messages or reminders for 'customers' are overdue, counting the failing ones"],
             overview.Findings.Select(finding => finding.Title));
-        Assert.Equal(new("customer", "bob"), overview.Findings[1].Aggregate);
+        Assert.Equal(new("customer", "2"), overview.Findings[1].Aggregate);
         Assert.Equal(2, overview.Journal?.Overdue);
+    }
+
+    [Fact]
+    public void Many_failing_messages_are_one_entry_with_their_count_and_the_error_of_each()
+    {
+        var all = Enumerable.Range(1, 26).Select(Failing).ToArray();
+        var survey = With(all) with { Overdue = new([new(20, [.. all[..10]])], IsComplete: true) };
+
+        var overview = Combine(survey, Report("a", Explained(all[0])), Report("b", Explained(all[25])));
+
+        var finding = Assert.Single(overview.Findings);
+        Assert.Equal("26 messages for 'customers' are failing", finding.Title);
+        Assert.Equal((26, 0), (overview.Journal!.Failing, overview.Journal.Overdue));
+        Assert.All(all, message => Assert.Contains(message.Status!.Error, finding.Details));
+        Assert.Equal(
+            "raftakka-journal messages retry --all --class customers --state failing",
+            finding.Commands[1].Line);
+    }
+
+    [Fact]
+    public void A_journal_that_counts_no_failures_leaves_a_lower_bound()
+    {
+        var report = Report("a", [.. Enumerable.Range(1, 4).Select(Failing).Select(Explained)]);
+
+        var finding = Assert.Single(Combine(Quiet, report).Findings);
+
+        Assert.Equal("At least 4 messages for 'customers' are failing", finding.Title);
+    }
+
+    [Fact]
+    public void A_parked_message_is_one_entry()
+    {
+        var parked = Failing(1) with { Status = new() { IsParked = true } };
+
+        Assert.Equal(
+            "A reminder to \"customers/1\" is parked", Assert.Single(Combine(With([parked])).Findings).Title);
     }
 
     [Fact]
@@ -92,6 +138,25 @@ public sealed class OverviewTests
             """;
 
         Assert.Equal(new("order", "1"), Assert.Single(InstanceReport.Decode(text).Findings).Aggregate);
+    }
+
+    private static StoredReminder Failing(int number) => new($"customers/{number}", "key")
+    {
+        Token = number,
+        Status = new() { Failures = 1, Error = $"The mailbox {number} is full." },
+    };
+
+    private static Finding Explained(StoredReminder message) =>
+        new(MessageFindings.KeyOf(message), "It fails", message.Status!.Error)
+        {
+            Aggregate = new("customer", $"{message.Token}"),
+        };
+
+    private static JournalSurvey With(StoredReminder[] troubled)
+    {
+        var parked = troubled.Count(one => one.Status!.IsParked);
+        var counts = new QueueCounts("customers/", troubled.Length - parked, parked, Paced: 0);
+        return Quiet with { Troubled = troubled, Deliveries = new(Pauses.None, [counts]) };
     }
 
     private static InstanceAnswer.Reported Report(string name, params Finding[] findings) =>

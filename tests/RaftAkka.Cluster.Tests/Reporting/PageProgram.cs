@@ -1,10 +1,12 @@
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Reporting;
 
 /// <summary>
-/// Runs three instances for a browser, until standard input ends. It prints the address of the first one's
-/// page, and then obeys the lines of its input.
+/// Runs instances for a browser, until standard input ends. A line of input with a number replaces them by
+/// so many new ones, and is answered with the first one's page and Raft address. Other lines plant faults.
 /// </summary>
 [Needs(Need.RealTime | Need.Sockets)]
 internal static class PageProgram
@@ -13,34 +15,65 @@ internal static class PageProgram
 
     public static async Task RunAsync()
     {
-        using var folder = new TempFolder();
-        await using var shop = new ShopInstances(folder["shop"], servers: 3)
-        {
-            Configure = options => options.BackupTarget = folder["backups"],
-        };
-        Directory.CreateDirectory(folder["backups"]);
-        await shop.StartAsync(0, 1, 2);
-        for (var number = 1; number <= 30; number++)
-            await shop.PlaceAsync(
-                $"{1000 + number}", number % 2 == 0 ? "ann" : "cy", "Leave it at the door.");
-        for (var number = 1; number <= 10; number++) await shop.PlaceAsync($"{2000 + number}", "ann");
-        Console.WriteLine(shop.PageOf(0));
-        Console.WriteLine(shop.Addresses[0]);
+        for (var line = await Console.In.ReadLineAsync(); int.TryParse(line, out var servers);)
+            line = await RunInstancesAsync(servers);
+    }
 
-        while (await Console.In.ReadLineAsync() is { } line)
+    /// <returns>The line that has ended them.</returns>
+    private static async Task<string?> RunInstancesAsync(int servers)
+    {
+        using var folder = new TempFolder();
+        var backups = Directory.CreateDirectory(folder["backups"]).FullName;
+        await using var shop = new ShopInstances(folder["shop"], servers)
         {
-            await ObeyAsync(shop, line);
+            Configure = options => options.BackupTarget = backups,
+        };
+        await shop.StartAsync([.. Enumerable.Range(0, servers)]);
+        await shop.PlaceAsync("1000", "ann");
+        Console.WriteLine($"{shop.PageOf(0)} {shop.Addresses[0]}");
+
+        while (true)
+        {
+            var line = await Console.In.ReadLineAsync();
+            if (line is null || int.TryParse(line, out _)) return line;
+
+            await ObeyAsync(shop, backups, line);
             Console.WriteLine($"done: {line}");
         }
     }
 
-    private static async Task ObeyAsync(ShopInstances shop, string line)
+    private static async Task ObeyAsync(ShopInstances shop, string backups, string line)
     {
         switch (line)
         {
+            case "orders":
+                for (var number = 1; number <= 30; number++)
+                    await shop.PlaceAsync(
+                        $"{1000 + number}", number % 2 == 0 ? "ann" : "cy", "Leave it at the door.");
+                for (var number = 1; number <= 9; number++) await shop.PlaceAsync($"{2000 + number}", "ann");
+                break;
+            case "history":
+                for (var number = 1; number <= 70; number++) await shop.PlaceAsync("long", "dee", "🎁");
+                break;
             case "message":
                 shop.Faults.OfMail["1042"] = "The mail server has refused bob@example.com: mailbox is full.";
                 await shop.PlaceAsync("1042", "bob", "A present.");
+                break;
+            case "messages":
+                for (var number = 1; number <= 26; number++)
+                {
+                    shop.Faults.OfMail[$"{3000 + number}"] = $"The mailbox {number} is full.";
+                    await shop.PlaceAsync($"{3000 + number}", $"guest-{number}");
+                }
+
+                break;
+            case "park":
+                var failing = MessagesOf(shop).ListAsync(new() { State = MessageState.Failing });
+                await foreach (var message in failing)
+                    await MessagesOf(shop).ParkAsync(message.Recipient, message.Key);
+                break;
+            case "pause":
+                await MessagesOf(shop).PauseAsync("order");
                 break;
             case "projection":
                 shop.Faults.OfSales["order-1043"] = "No such product: tea-green-500.";
@@ -58,11 +91,21 @@ internal static class PageProgram
                 shop.Faults.OfMail[Markup] = Markup;
                 await shop.PlaceAsync(Markup, Markup, Markup);
                 break;
-            case "stop":
-                await shop.StopAsync(1);
+            case "backup":
+                Directory.Move(backups, $"{backups}-moved");
+                await File.WriteAllTextAsync(backups, "");
+                break;
+            case "stop 0" or "stop 1" or "stop 2":
+                await shop.StopAsync(line[^1] - '0');
+                break;
+            case "start 1":
+                await shop.StartAsync(1);
                 break;
             default:
                 throw new ArgumentException($"Unknown line: {line}");
         }
     }
+
+    private static MessageClient MessagesOf(ShopInstances shop) =>
+        RaftPersistence.Get(shop.SystemOf(0)).GetMessages();
 }

@@ -56,6 +56,43 @@ public sealed class FindingsTests
     }
 
     [Fact]
+    public void A_broken_backup_target_is_one_problem_and_none_of_a_server()
+    {
+        string[] problems =
+        [
+            "In /backups, listing the backups fails, and is retried. Not a directory.",
+            "This server finds no restorable backup of its cluster in /backups.",
+        ];
+        var status = Healthy.With("n1", leader => leader with { Problems = problems })
+            .With("n2", follower => follower with { Problems = [.. problems, ServerProblems.Removed] });
+
+        var findings = _history.Add(status, Now).Findings;
+
+        Assert.Equal(
+            [("backup", problems[0]), ("server/n2", ServerProblems.Removed)],
+            findings.Select(finding => (finding.Key, finding.Text)));
+        Assert.Contains($"n2: {problems[1]}", findings[0].Details);
+    }
+
+    [Fact]
+    public async Task Only_one_viewer_waits_for_a_slow_answer_if_there_is_a_recent_one()
+    {
+        var (clock, pending) = (new ManualClock(), new TaskCompletionSource<byte[]>());
+        var answers = new Queue<Task<byte[]>>([Task.FromResult<byte[]>([]), pending.Task]);
+        var shared = new SharedAnswer(answers.Dequeue, clock);
+        var first = shared.GetAsync();
+        await first;
+
+        clock.Advance(TimeSpan.FromSeconds(2));
+        var slow = shared.GetAsync();
+
+        Assert.NotSame(first, slow);
+        Assert.Same(first, shared.GetAsync());
+        clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Same(slow, shared.GetAsync());
+    }
+
+    [Fact]
     public void The_age_of_the_backups_is_by_the_clock_of_the_leader()
     {
         var clock = Now.AddHours(5);

@@ -74,6 +74,18 @@ public sealed partial class LivePageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_poll_ends_after_one_picture_and_the_history()
+    {
+        _feed.Start();
+
+        var (_, text, _) = await GetAsync("/events", "?after=0");
+
+        Assert.Equal(
+            ["event: history", "event: picture"],
+            text.Split('\n').Where(line => line.StartsWith("event:", StringComparison.Ordinal)).Order());
+    }
+
+    [Fact]
     public async Task A_viewer_too_many_is_refused()
     {
         var viewers = Enumerable.Range(0, LiveFeed.ViewersMax).Select(_ => _feed.TryJoin()).ToList();
@@ -89,7 +101,9 @@ public sealed partial class LivePageTests : IDisposable
     [InlineData("table.js")]
     [InlineData("ask.js")]
     [InlineData("chart.js")]
+    [InlineData("feed.js")]
     [InlineData("findings.js")]
+    [InlineData("lookup.js")]
     [InlineData("overview.js")]
     [InlineData("text.js")]
     public async Task Scripts_never_interpret_texts_as_markup(string script) =>
@@ -97,9 +111,10 @@ public sealed partial class LivePageTests : IDisposable
 
     private static DefaultHttpContext Request(string path) => new() { Request = { Path = path, Method = "GET" } };
 
-    private async Task<(int Status, string Text, string Policy)> GetAsync(string path)
+    private async Task<(int Status, string Text, string Policy)> GetAsync(string path, string? query = null)
     {
         var request = Request(path);
+        request.Request.QueryString = new(query);
         using var body = new MemoryStream();
         request.Response.Body = body;
         Assert.True(await _page.TryAnswerAsync(request), path);

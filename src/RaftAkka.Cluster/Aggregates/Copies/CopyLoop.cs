@@ -58,13 +58,13 @@ internal sealed class CopyLoop
     }
 
     /// <summary>The handler, load or <c>Apply</c> that runs; null if none does.</summary>
-    public (string Subject, TimeSpan Duration)? FindRunning()
+    public (string Subject, TimeSpan Duration, bool IsLoad)? FindRunning()
     {
-        if (_handler is { } handler) return (handler.Subject, handler.Duration);
+        if (_handler is { } handler) return (handler.Subject, handler.Duration, false);
         if (_computesSince is not { } since) return null;
 
         var subject = $"The load or Apply for this instance's copy of the {Services.Type.Describe(_id)}";
-        return (subject, Services.Scheduler.Now - since);
+        return (subject, Services.Scheduler.Now - since, true);
     }
 
     /// <summary>A handler that is running continues, but its answer is ignored.</summary>

@@ -50,14 +50,14 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
     }
 
     /// <summary>Names the handlers and loads that have run for at least some time.</summary>
-    public List<(string Id, string Text)> FindSlowerThan(TimeSpan limit)
+    public List<(string Id, string Text, bool IsLoad)> FindSlowerThan(TimeSpan limit)
     {
-        var slow = new List<(string, string)>();
+        var slow = new List<(string, string, bool)>();
         lock (table.Gate)
         {
             foreach (var (id, loop) in _busy)
-                if (loop.FindRunning() is var (subject, duration) && duration >= limit)
-                    slow.Add((id, $"{subject} has run for {(int)duration.TotalSeconds} s."));
+                if (loop.FindRunning() is var (subject, duration, isLoad) && duration >= limit)
+                    slow.Add((id, $"{subject} has run for {(int)duration.TotalSeconds} s.", isLoad));
         }
 
         return slow;

@@ -93,13 +93,15 @@ internal sealed class AggregateShard(EngineServices services)
     }
 
     /// <summary>Names the handlers and loads that have run for at least some time.</summary>
-    public List<(string Id, string Text)> FindSlowerThan(TimeSpan limit)
+    public List<(string Id, string Text, bool IsLoad)> FindSlowerThan(TimeSpan limit)
     {
         lock (_gate)
             return
             [
                 .. _busy.SelectMany(busy => busy.Value.Running().Where(one => one.Duration >= limit).Select(
-                    one => (busy.Key, $"{one.Subject} has run for {(int)one.Duration.TotalSeconds} s."))),
+                    one => (
+                        busy.Key, $"{one.Subject} has run for {(int)one.Duration.TotalSeconds} s.",
+                        one.IsLoad))),
             ];
     }
 
@@ -200,13 +202,14 @@ internal sealed class AggregateShard(EngineServices services)
             loop.Add(request, body, reply);
         }
 
-        public IEnumerable<(string Subject, TimeSpan Duration)> Running()
+        public IEnumerable<(string Subject, TimeSpan Duration, bool IsLoad)> Running()
         {
             foreach (var loop in Loops)
-                if (loop.Handler is { } handler) yield return (handler.Subject, handler.Duration);
+                if (loop.Handler is { } handler) yield return (handler.Subject, handler.Duration, false);
             if (cache.LoadsSince is { } since)
                 yield return (
-                    $"The load of the {services.Type.Describe(cache.Id)}", services.Scheduler.Now - since);
+                    $"The load of the {services.Type.Describe(cache.Id)}", services.Scheduler.Now - since,
+                    true);
         }
 
         private void OnLoopIdle()

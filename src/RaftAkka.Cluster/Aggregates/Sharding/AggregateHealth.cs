@@ -11,6 +11,7 @@ internal enum AggregateProblem
 {
     Unreachable,
     SlowHandler,
+    SlowLoad,
     MoreSlowHandlers,
     TimedOutHandler,
     NotLoaded,
@@ -44,7 +45,9 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
         [
             (AggregateProblem.Unreachable, null, region.Obstacle),
             (AggregateProblem.Unreachable, null, region.MissingHomes.Problem),
-            .. slow.Select(one => (AggregateProblem.SlowHandler, (string?)one.Id, (string?)one.Text)),
+            .. slow.Select(one => (
+                one.IsLoad ? AggregateProblem.SlowLoad : AggregateProblem.SlowHandler,
+                (string?)one.Id, (string?)one.Text)),
             (AggregateProblem.MoreSlowHandlers, null, more),
             (AggregateProblem.TimedOutHandler, null, warnings.FindRecent(LogId.AggregateHandlerHangs)),
             (AggregateProblem.NotLoaded, null, warnings.FindRecent(LogId.AggregateNotLoaded)),

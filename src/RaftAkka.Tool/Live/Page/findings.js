@@ -1,5 +1,5 @@
 import { linkTo } from './lookup.js';
-import { create, setText } from './text.js';
+import { boxesOf, create, setText } from './text.js';
 
 /** The list of problems. An entry stays the same element, so its details stay open. */
 export class Findings {
@@ -24,12 +24,19 @@ export class Findings {
     [...byKey].forEach(([key, same], at) => {
       if (!this.#entries.has(key)) this.#entries.set(key, new Entry());
       const entry = this.#entries.get(key);
-      entry.draw(same[0], key.startsWith('silent/') ? [same[0].text] : same.map(finding => finding.text));
+      entry.draw(merged(same));
       if (this.#list.children[at] !== entry.item) this.#list.insertBefore(entry.item, this.#list.children[at] ?? null);
     });
     this.#list.hidden = byKey.size === 0;
     return byKey.size;
   }
+}
+
+// A server is in both groups of an application. It may have other problems in each, but other causes are the same.
+function merged(same) {
+  const join = (texts, separator) => [...new Set(texts)].filter(Boolean).join(separator);
+  const text = same[0].key.startsWith('server/') ? join(same.map(one => one.text), ' ') : same[0].text;
+  return { ...same[0], text, details: join(same.map(one => one.details), '\n') };
 }
 
 class Entry {
@@ -43,24 +50,23 @@ class Entry {
   #details = create('details', {}, create('summary', {}, 'Details'), this.#trace);
   item = create('li', {}, this.#title, this.#text, this.#commands, create('p', { className: 'origin' }, this.#link, this.#instances), this.#details);
 
-  // A server is in both groups of an application, which may say the same about it.
-  draw({ title, instances = [], commands = [], details, aggregate }, texts) {
+  draw({ title, text, instances = [], commands = [], details, aggregate }) {
     setText(this.#title, title);
-    setText(this.#text, [...new Set(texts)].join(' '));
+    setText(this.#text, text);
     setText(this.#instances, instances.length > 0 ? `Reported by ${instances.join(', ')}` : '');
-    setText(this.#trace, details ?? '');
+    setText(this.#trace, details);
     this.#details.hidden = !details;
     this.#link.hidden = !aggregate;
     if (aggregate) this.#link.href = linkTo(aggregate);
     this.#drawCommands(commands);
   }
 
-  // Each command has its own box, so that nobody copies all at once. Unchanged boxes keep the reader's selection.
+  // Unchanged boxes keep the reader's selection.
   #drawCommands(commands) {
     const text = JSON.stringify(commands);
     if (text === this.#drawnCommands) return;
 
     this.#drawnCommands = text;
-    this.#commands.replaceChildren(...commands.flatMap(({ effect, line }) => [create('p', { className: 'origin' }, `${effect}:`), create('pre', {}, line)]));
+    this.#commands.replaceChildren(...boxesOf(commands));
   }
 }

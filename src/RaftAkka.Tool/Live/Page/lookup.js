@@ -1,17 +1,13 @@
 import { ask } from './ask.js';
-import { create, setText } from './text.js';
+import { boxesOf, create, setText, timeOf } from './text.js';
 
 const ONE_LINE_MAX = 160;
 
 const find = id => document.getElementById(id);
-const moment = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 
 export const linkTo = aggregate => `#${new URLSearchParams(aggregate)}`;
 
-function asked() {
-  const { name, id } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  return { name, id };
-}
+const asked = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
 
 /** Shows the aggregate that the address names after its #. Only an application's page has it. */
 export class Lookup {
@@ -28,7 +24,8 @@ export class Lookup {
     addEventListener('hashchange', () => this.#show());
     this.#form.addEventListener('submit', event => {
       event.preventDefault();
-      this.#open(linkTo({ name: find('lookup-name').value, id: find('lookup-id').value }));
+      const [name, id, version] = ['name', 'id', 'version'].map(field => find(`lookup-${field}`).value);
+      this.#open(linkTo({ name, id, ...version && { version } }));
     });
     document.addEventListener('click', event => {
       const link = event.target.closest('a[href^="#"]');
@@ -40,17 +37,27 @@ export class Lookup {
   offer({ aggregates: names = [], findings }) {
     this.#findings = findings;
     this.#showProblems();
+    this.#offerNames(names);
     if (names.length === 0 || !find('lookup').hidden) return;
 
-    find('lookup-name').append(...names.toSorted().map(name => create('option', { value: name }, name)));
     find('lookup').hidden = false;
 
     // Whoever has chosen a Raft group wants to see that.
     this.#show(location.search ? 'raft' : 'lookup');
   }
 
+  // A deploy can add a class. The other options stay, so the reader's choice does too.
+  #offerNames(names) {
+    const select = find('lookup-name');
+    for (const name of names.toSorted())
+      if (![...select.options].some(option => option.value === name))
+        select.add(create('option', { value: name }, name), [...select.options].find(option => option.value > name));
+  }
+
+  // A message shows its own error.
   #showProblems() {
-    const own = this.#findings.filter(({ aggregate }) => aggregate && linkTo(aggregate) === linkTo(asked()));
+    const { name, id } = asked();
+    const own = this.#findings.filter(({ key, aggregate }) => key.startsWith('aggregates/') && aggregate && aggregate.name === name && aggregate.id === id);
     setText(find('lookup-problems'), own.map(({ title, text }) => `${title}. ${text}`).join('\n'));
   }
 
@@ -60,15 +67,16 @@ export class Lookup {
   }
 
   #show(goal = 'lookup') {
-    const { name, id } = asked();
+    const { name, id, version = '' } = asked();
     find('aggregate').hidden = !name || !id;
     if (!name || !id) return;
 
     find('lookup-name').value = name;
     find('lookup-id').value = id;
-    setText(find('lookup-time'), `As of ${moment.format(new Date())}. Look it up again to refresh.`);
+    find('lookup-version').value = version;
+    find('lookup-time').replaceChildren('As of ', timeOf(Date.now()), '. Look it up again to refresh.');
     this.#showProblems();
-    Promise.all(this.#lists.map(list => list.show({ name, id }))).then(() => find(goal).scrollIntoView());
+    Promise.all(this.#lists.map(list => list.show({ name, id, version }))).then(() => find(goal).scrollIntoView());
   }
 }
 
@@ -87,19 +95,24 @@ class List {
 
   show(aggregate) {
     this.#entries.replaceChildren();
+    this.#more.hidden = true;
     return this.#add(aggregate);
   }
 
   async #add(query) {
     this.#request.abort();
     const { signal } = this.#request = new AbortController();
-    this.#more.hidden = true;
     this.#say('Reading …');
     const { entries, next, note, failure } = await read(`aggregate/${this.#route}?${new URLSearchParams(query)}`, signal);
     if (signal.aborted) return;
 
-    this.#entries.append(...entries.map(entry => this.#itemOf(entry)));
+    const items = entries.map(entry => this.#itemOf(entry));
+    this.#entries.append(...items);
     this.#say(failure ?? note ?? (next || this.#entries.childElementCount > 0 ? '' : 'None.'), failure ? 'bad' : 'quiet');
+    if (failure) return;   // The button stays, and asks for the same page again.
+
+    // A hidden button would lose the keyboard's focus.
+    if (!next && document.activeElement === this.#more) (items[0] ?? this.#entries.lastChild)?.querySelector('pre').focus();
     this.#more.hidden = !next;
     this.#more.onclick = () => this.#add({ ...query, page: next });
   }
@@ -108,14 +121,16 @@ class List {
     Object.assign(this.#note, { textContent: text, className });
   }
 
-  #itemOf({ name, facts, time, headers, content, aggregate }) {
-    const when = time ? `, ${this.#timePrefix}${moment.format(new Date(time))}` : '';
+  #itemOf({ name, facts, time, headers, content, aggregate, error, commands }) {
+    const when = time ? [`, ${this.#timePrefix}`, timeOf(time)] : [];
     const oneLine = content.replaceAll(/\n */g, ' ');
     return create('li', {},
-      create('strong', {}, name), ' ', create('span', { className: 'quiet' }, facts + when), ' ',
+      create('strong', {}, name), ' ', create('span', { className: 'quiet' }, facts, ...when), ' ',
       ...aggregate ? [create('a', { href: linkTo(aggregate) }, 'Look it up')] : [],
       create('ul', { className: 'headers', ariaLabel: 'Headers' }, ...headers.map(header => create('li', {}, header))),
-      create('pre', { tabIndex: 0 }, oneLine.length <= ONE_LINE_MAX ? oneLine : content));
+      create('pre', { tabIndex: 0 }, oneLine.length <= ONE_LINE_MAX ? oneLine : content),
+      ...error ? [create('p', { className: 'warning' }, `Its last error: ${error}`)] : [],
+      ...boxesOf(commands));
   }
 }
 

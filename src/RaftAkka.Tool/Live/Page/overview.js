@@ -7,7 +7,7 @@ const INTERVAL = 2_000;
 const TIMEOUT = 15_000;
 
 const find = id => document.getElementById(id);
-const levelOf = ({ state }) => ['ready', 'current'].includes(state) ? 'good' : ['behind', 'building', 'silent'].includes(state) ? '' : 'warning';
+const levelOf = ({ state }) => ['ready', 'current'].includes(state) ? 'good' : ['behind', 'building'].includes(state) ? '' : 'warning';
 
 /** The panels of a journal and of its application. Only an open page asks for them. */
 export class Overview {
@@ -50,12 +50,18 @@ export class Overview {
   }
 
   get findings() {
-    return [...this.#failure ? [this.#failure] : [], ...this.#last?.findings ?? []];
+    return [...this.#failure ? [this.#failure] : [], ...this.lastFindings];
+  }
+
+  /** Those of the last answer, for a page that already says that its server does not answer. */
+  get lastFindings() {
+    return this.#last?.findings ?? [];
   }
 
   /** @param group the journal's group, which knows its backups; undefined before the first picture */
-  showTiles(group) {
-    const tiles = !this.#last && !group?.backup?.hasTarget ? [] : [...this.#last ? tilesOf(this.#last) : [], backupTile(group?.backup)];
+  showTiles(group, hasBackupProblem) {
+    const backup = backupTile(group?.backup, hasBackupProblem);
+    const tiles = !this.#last && !group?.backup?.hasTarget ? [] : [...this.#last ? tilesOf(this.#last) : [], backup];
     const list = find('tiles');
     list.hidden = tiles.length === 0;
     while (list.childElementCount > tiles.length) list.lastElementChild.remove();
@@ -80,6 +86,7 @@ export class Overview {
       this.#failure = { key: 'overview', title: 'The list of problems is not current', text };
     }
 
+    for (const id of ['tiles', 'instances', 'projections', 'views']) find(id).classList.toggle('outdated', this.#failure !== null);
     this.isAwaited = false;
     this.#onChange();
     if (exists) setTimeout(() => this.#poll(), INTERVAL);
@@ -92,28 +99,30 @@ export class Overview {
     const panels = [
       ['instances', this.#instances, overview.instances],
       ['projections', this.#projections, overview.journal?.projections],
-      ['views', this.#views, overview.journal?.views.map(view => corrected(view, overview.findings))],
+      ['views', this.#views, overview.journal?.views.map(view => corrected(view, overview))],
     ];
     for (const [id, table, rows] of panels) {
       find(id).hidden = !rows?.length;
-      table.draw(rows ?? []);
+      table.draw(rows ?? [], row => row.state === 'silent' ? 'silent' : '');
     }
   }
 }
 
-// A view that cannot run may be unable to tell the journal, which then still has its last good report.
-const corrected = (view, findings) =>
-  view.state === 'current' && findings.some(({ key, instances }) => key === `view/${view.name}` && instances.includes(view.instance))
-    ? { ...view, state: 'has a problem', lagSeconds: null, offset: null }
-    : view;
+// The journal still has the last good report of a view whose instance is dead, or which cannot run.
+function corrected(view, { instances = [], findings }) {
+  if (instances.some(({ name, state }) => name === view.instance && ['missing', 'no answer'].includes(state)))
+    return { ...view, state: 'silent' };
+
+  const hasProblem = findings.some(({ key, instances }) => key === `view/${view.name}` && instances.includes(view.instance));
+  return view.state === 'current' && hasProblem ? { ...view, state: 'has a problem', lagSeconds: null, offset: null } : view;
+}
 
 // Each tile is a title, a value, a colour and a note.
 function* tilesOf({ instances, journal, findings }) {
   if (instances) {
-    const ready = instances.filter(({ state }) => state === 'ready').length;
-    const unknown = instances.filter(({ state }) => state === 'no report' || state === 'no answer').length;
-    const value = unknown > 0 ? `${ready} ready, ${unknown} unknown` : `${ready} of ${instances.length} ready`;
-    yield ['Instances', value, ready < instances.length ? 'warning' : '', unknown > 0 ? `of ${instances.length}` : ''];
+    const { ready = [], ...others } = Object.groupBy(instances, ({ state }) => state);
+    const note = Object.entries(others).map(([state, same]) => `${state}: ${same.length}`).join(', ');
+    yield ['Instances', `${ready.length} of ${instances.length} ready`, note ? 'warning' : '', note];
   }
 
   if (!journal) {
@@ -121,12 +130,14 @@ function* tilesOf({ instances, journal, findings }) {
     return;
   }
 
-  const [overdue, failing] = [journal.overdue, findings.filter(({ key }) => key.startsWith('message/')).length];
-  const messages = overdue > 0 ? `${journal.isOverdueExact ? '' : 'at least '}${whole.format(overdue)} overdue`
-    : failing > 0 ? `${failing} failing` : journal.isOverdueExact ? 'none overdue' : 'none found overdue';
-  const held = [journal.isPaused && 'paused', journal.parked > 0 && `${whole.format(journal.parked)} parked`].filter(Boolean).join(', ');
-  if (held) yield ['Messages, reminders', held, 'warning', messages];
-  else yield ['Messages, reminders', messages, overdue + failing > 0 ? 'warning' : ''];
+  const { isPaused, failing, parked, overdue, isOverdueExact } = journal;
+  const messages = [
+    isPaused && 'paused',
+    failing > 0 && `${whole.format(failing)} failing`,
+    parked > 0 && `${whole.format(parked)} parked`,
+    overdue > 0 && `${isOverdueExact ? '' : 'at least '}${whole.format(overdue)} overdue`,
+  ].filter(Boolean).join(', ');
+  yield ['Messages, reminders', messages || (isOverdueExact ? 'none overdue' : 'none found overdue'), messages ? 'warning' : ''];
 
   for (const [title, kind, rows] of [['Projections', 'projection', journal.projections], ['Views', 'view', journal.views]]) {
     const names = [...new Set(rows.map(row => row.name))];
@@ -136,11 +147,12 @@ function* tilesOf({ instances, journal, findings }) {
   }
 }
 
-const backupTile = backup => {
-  if (!backup) return ['Backup', 'unknown'];
+const backupTile = (backup, hasProblem) => {
+  const level = hasProblem ? 'warning' : '';
+  if (!backup) return ['Backup', 'unknown', level];
   if (!backup.hasTarget) return ['Backup', 'none', '', 'No backup target is set.'];
-  if (backup.ageSeconds === null) return ['Backup', 'none yet'];
+  if (backup.ageSeconds === null) return ['Backup', 'none yet', level];
 
   const note = backup.fullAgeSeconds === null ? '' : `Last full backup: ${duration(backup.fullAgeSeconds)} ago`;
-  return ['Backup', `${duration(backup.ageSeconds)} old`, '', note];
+  return ['Backup', `${duration(backup.ageSeconds)} old`, level, note];
 };

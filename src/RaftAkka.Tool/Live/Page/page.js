@@ -1,18 +1,15 @@
 import { Chart, recent } from './chart.js';
+import { follow } from './feed.js';
 import { Findings } from './findings.js';
 import { Overview } from './overview.js';
 import { Picture } from './picture.js';
 import { Table } from './table.js';
-import { count, setText } from './text.js';
+import { count, create, setText, timeOf, whole } from './text.js';
 
 const EVENTS_MAX = 50;
-const SILENCE_MAX = 10_000;   // In milliseconds; there is a picture every second.
 
 const find = id => document.getElementById(id);
-const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const exact = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
-const time = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
-const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 
 const picture = new Picture(find('picture'));
 const findings = new Findings(find('findings'));
@@ -37,50 +34,23 @@ const charts = [
 ];
 let load = [];
 let cluster = null;   // The last picture.
+let shownChanges = new Set();
 
-let source;
-let watchdog;
-connect();
-
-function connect() {
-  source = new EventSource(`events${location.search}`);
-  source.addEventListener('history', showHistory);
-  source.addEventListener('picture', showPicture);
-  source.addEventListener('error', () => disconnected(source.readyState === EventSource.CLOSED
-    ? 'This server refuses the page: it has too many viewers, you need to sign in again, or a proxy does not reach it. Trying again…'
-    : 'This server does not answer. What you see is its last report.'));
-  watch();
-}
-
-// A machine that loses its power closes no connection.
-function watch() {
-  clearTimeout(watchdog);
-  watchdog = setTimeout(() => {
-    disconnected('This server does not answer. What you see is its last report.');
-    source.close();
-    connect();
-  }, SILENCE_MAX);
-}
+follow(showPicture, disconnected);
 
 function disconnected(why) {
   document.body.classList.add('disconnected');
   find('summary').className = 'bad';
   setText(find('summary'), why);
+  showTitle('bad');
 }
 
-// Comes once after each connection: what the server has observed before.
-function showHistory({ data }) {
-  const history = JSON.parse(data);
-  const samples = history.load.map(dated);
-  load = [...load.filter(sample => samples.length === 0 || sample.at < samples[0].at), ...samples];
-  find('events').replaceChildren();
-  history.changes.forEach(addEvent);
-  drawCharts();
+function showTitle(level) {
+  document.title = `${level === 'bad' || level === 'warning' ? '⚠ ' : ''}${cluster ? `${cluster.name} – ` : ''}RaftAkka`;
 }
 
-function showPicture({ data }) {
-  watch();
-  cluster = JSON.parse(data);
+function showPicture(latest, history) {
+  cluster = latest;
   document.body.classList.remove('disconnected');
   setText(find('cluster'), cluster.name);
   setText(find('observer'), cluster.observer ? `as ${cluster.observer} sees it` : '');
@@ -90,11 +60,8 @@ function showPicture({ data }) {
   table.draw(cluster.servers, server => server.silentSeconds !== null ? 'silent' : server.id === cluster.leader ? 'leader' : '');
   for (const section of document.querySelectorAll('.local')) section.hidden = !cluster.local;
   if (cluster.local) showLocal(cluster.local);
-  cluster.changes.forEach(addEvent);
-  if (cluster.load) {
-    load.push(dated(cluster.load));
-    drawCharts();
-  }
+  showChanges(history.changes);
+  drawCharts(history.load);
 
   // Only servers that collect metrics measure it.
   find('duration').hidden = !cluster.observer && load.every(sample => sample.commitMilliseconds === null);
@@ -121,9 +88,10 @@ function showGroups({ groups = [] }) {
 function showState() {
   const isCurrent = !document.body.classList.contains('disconnected');
   const groups = !cluster ? [] : cluster.groups.length > 0 ? cluster.groups : [cluster];
-  const outages = overview.isShown ? groups.filter(group => group.hasQuorum === false).map(outageOf) : [];
-  const problems = findings.draw([...outages, ...groups.flatMap(group => group.findings), ...overview.findings]);
-  overview.showTiles(groups[0]);
+  const outages = overview.isShown ? groups.filter(group => group.hasQuorum === false) : [];
+  const all = [...groups.flatMap(group => group.findings), ...isCurrent ? overview.findings : overview.lastFindings];
+  const problems = findings.draw(outages.length > 0 ? withOutage(all, outages) : all);
+  overview.showTiles(groups[0], all.some(({ key }) => key === 'backup'));
   find('raft').hidden = !cluster || (!overview.isShown && cluster.groups.length === 0);
   if (!cluster || !isCurrent) return;
 
@@ -137,15 +105,20 @@ function showState() {
   find('summary').className = overview.isAwaited ? '' : overview.isShown && level === '' ? 'good' : level;
   setText(find('summary'), overview.isShown ? verdict : overview.isAwaited ? 'Looking for problems …' : sentence);
   setText(find('group-summary'), overview.isShown ? sentence : '');
-  document.title = `${level === 'bad' || level === 'warning' ? '⚠ ' : ''}${cluster.name} – RaftAkka`;
+  showTitle(level);
 }
 
-function outageOf({ title }) {
-  return {
-    key: `quorum/${title}`,
-    title: `No quorum of the ${title || 'journal'} answers`,
-    text: 'Too few of its servers run, or they cannot be reached from here. Without a quorum, nothing can be read or written.',
+// Without a quorum, handlers, views and checks all wait for it. So only the servers keep their own entries.
+function withOutage(all, groups) {
+  const { own = [], others = [] } = Object.groupBy(all, ({ key }) => /^(silent|server)\/|^(backup|overview)$/.test(key) ? 'own' : 'others');
+  const outage = {
+    key: 'quorum',
+    title: `No quorum of the ${groups.map(({ title }) => title || 'journal').join(' or the ')} answers`,
+    text: 'Too few servers run, or they cannot be reached from here. Without a quorum, nothing can be read or written.'
+      + (others.length > 0 ? ' The details have other reports, which may only be its effects.' : ''),
+    details: others.map(({ title, text }) => `${title}. ${text}`).join('\n\n'),
   };
+  return [outage, ...own];
 }
 
 // The sentence about one group, and its colour. A single server has no failure to spare by design, so it gets none.
@@ -188,25 +161,20 @@ function showNumbers(list, numbers) {
   });
 }
 
-function addEvent({ at, text, isProblem }) {
-  const item = document.createElement('li');
-  if (isProblem) item.className = 'problem';
-  const when = document.createElement('time');
-  when.dateTime = at;
-  const date = new Date(at);
-  const isToday = date.toDateString() === new Date().toDateString();
-  when.textContent = isToday ? time.format(date) : `${day.format(date)} ${time.format(date)}`;
-  item.append(when, ` ${text}`);
-
-  const events = find('events');
-  events.prepend(item);
-  while (events.childElementCount > EVENTS_MAX) events.lastElementChild.remove();
-  find('no-events').hidden = true;
+// Only new changes are added, because a screen reader announces each addition.
+function showChanges(changes) {
+  const list = find('events');
+  const keyOf = ({ at, text }) => `${at} ${text}`;
+  for (const { at, text, isProblem } of changes.filter(change => !shownChanges.has(keyOf(change))))
+    list.prepend(create('li', { className: isProblem ? 'problem' : '' }, timeOf(at), ` ${text}`));
+  shownChanges = new Set(changes.map(keyOf));
+  while (list.childElementCount > EVENTS_MAX) list.lastElementChild.remove();
+  find('no-events').hidden = list.childElementCount > 0;
 }
 
-function drawCharts() {
-  if (load.length > 0) load = recent(load);
+// The server repeats some samples.
+function drawCharts(samples) {
+  const all = [...load, ...samples.map(sample => ({ ...sample, at: Date.parse(sample.at) }))];
+  if (all.length > 0) load = recent([...new Map(all.map(sample => [sample.at, sample])).values()]);
   for (const [chart, valueOf] of charts) chart.draw(load.map(sample => ({ at: sample.at, value: valueOf(sample) })));
 }
-
-const dated = sample => ({ ...sample, at: Date.parse(sample.at) });

@@ -21,3 +21,10 @@ export const duration = seconds =>
     : seconds < 7_200 ? `${whole.format(seconds / 60)} min`
       : seconds < 172_800 ? `${whole.format(seconds / 3_600)} h`
         : `${whole.format(seconds / 86_400)} days`;
+
+/** A moment in ISO 8601 and in UTC, as the option --to of a restore takes it. */
+export const timeOf = moment => create('time', {}, new Date(moment).toISOString());
+
+/** Each command has its own box, so that nobody copies all at once. */
+export const boxesOf = commands =>
+  commands.flatMap(({ effect, line }) => [create('p', { className: 'origin' }, `${effect}:`), create('pre', {}, line)]);

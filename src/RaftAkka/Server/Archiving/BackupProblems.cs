@@ -7,6 +7,14 @@ namespace RaftAkka.Server.Archiving;
 /// <summary>Says what is wrong with a cluster's backups, for the status and the health checks.</summary>
 internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings settings, DateTimeOffset now)
 {
+    // A status has only the sentences of its problems, and all releases use these words in them.
+    private static readonly string[] Phrases =
+    [
+        " fails, and is retried. ", "A restore of latest from ", "The last restorable moment that ",
+        "This server finds no restorable backup ", "The last verified full backup in ", "The last backup in ",
+        " A restore to a position, or of latest, ",
+    ];
+
     private readonly Reach? _reach = health.Reach;
 
     /// <summary>Says that the last restorable write is too old; null if it is not.</summary>
@@ -42,6 +50,10 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
         ? $"The last backup in {health.Location} has a time {(long)lead.TotalSeconds} s after this server's "
             + "clock. Its leader's clock was wrong, or this one is. Synchronize the clocks."
         : null;
+
+    /// <summary>Whether a problem in a server's status is one of <see cref="All"/>.</summary>
+    public static bool Includes(string problem) =>
+        Phrases.Any(phrase => problem.Contains(phrase, StringComparison.Ordinal));
 
     /// <param name="knowsLeader">
     /// Without a leader there are no writes to lose, and the cluster has a more urgent problem.

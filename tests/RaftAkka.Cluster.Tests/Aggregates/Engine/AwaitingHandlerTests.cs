@@ -75,7 +75,7 @@ public sealed class AwaitingHandlerTests : CartTest
         var (hanging, waiting) = (Send(new Pay("tea")), Send(new Add("jam")));
         Pass(seconds: 6);
         Assert.Equal(
-            [("ann", "The handler of Pay at the cart \"ann\" has run for 6 s.")],
+            [("ann", "The handler of Pay at the cart \"ann\" has run for 6 s.", false)],
             Shard.FindSlowerThan(Seconds(5)));
 
         Pass(seconds: 4.5);

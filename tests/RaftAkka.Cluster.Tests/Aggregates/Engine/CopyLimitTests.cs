@@ -161,7 +161,7 @@ public sealed class CopyLimitTests : CopyTest
         AddEach("a");
         var hung = AskHere<int>(new Weigh("tea"));
         var behind = AskHere(new GetItems());
-        List<(string, string)> slow = [];
+        List<(string, string, bool)> slow = [];
         Provider.Block = () =>
         {
             Pass(Options.HandlerTimeout.TotalSeconds - 0.5);
@@ -174,7 +174,7 @@ public sealed class CopyLimitTests : CopyTest
         Fails(hung, AggregateFailure.Faulted, "has not ended within");
 
         Assert.Equal(["a"], End(behind));
-        Assert.Equal([("ann", "The handler of Weigh at the cart \"ann\" has run for 9 s.")], slow);
+        Assert.Equal([("ann", "The handler of Weigh at the cart \"ann\" has run for 9 s.", false)], slow);
         Assert.NotNull(Local.Services.Warnings.FindRecent(LogId.AggregateHandlerHangs));
         Assert.Equal((0, 0), (SentHome, Local.Services.Instance.Waiting.Count));
     }

@@ -126,7 +126,8 @@ public sealed class ReplayTests : CartTest
         Pass(seconds: 5);
 
         Assert.Equal(
-            [("ann", "The load of the cart \"ann\" has run for 5 s.")], Shard.FindSlowerThan(Seconds(5)));
+            [("ann", "The load of the cart \"ann\" has run for 5 s.", true)],
+            Shard.FindSlowerThan(Seconds(5)));
         Do(load);
         Assert.Empty(Shard.FindSlowerThan(Seconds(5)));
     }
