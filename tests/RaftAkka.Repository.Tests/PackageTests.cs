@@ -65,7 +65,7 @@ public sealed partial class PackageTests(PackedFeed feed)
             needed => needed.Attribute("id")!.Value.Split('.')[0], needed => needed.Attribute("version")!.Value);
 
         Assert.All(ranges["RaftAkka"], range => Assert.Equal($"[{version}]", range));
-        Assert.All(ranges["Akka"], range => Assert.Equal("[1.5.74, 1.6.0)", range));
+        Assert.All(ranges["Akka"], range => Assert.Equal("[1.5.74, 1.6.0-0)", range));
     }
 
     [SkippableFact]
