@@ -204,7 +204,8 @@ test('A lost quorum is one entry, which blames no handler', async () => {
 
   await plant('stop 1', 'stop 2');
 
-  await expectTitles(/^No quorum of the journal or the leases answers(\|The server [\d.-]+ does not answer){2}$/);
+  // The last server keeps its own entry, which could name the cause, such as a doubtful log.
+  await expectTitles(/^No quorum of the journal or the leases answers(\|The server [\d.-]+ does not answer){2}(\|The server [\d.-]+ has a problem)?$/);
   await tab.expect('1 of 3 servers answer');
   await tab.look('application-no-quorum');
 });
