@@ -31,7 +31,7 @@ internal sealed class Followers : IAsyncDisposable
     {
         for (var number = 0; number < _versions.Length; number++)
             while (Volatile.Read(ref _versions[number]) < version)
-                await await Task.WhenAny(_failed.Task, Task.Delay(1));
+                await (_failed.Task.IsCompleted ? _failed.Task : Task.Delay(1));
     }
 
     public async ValueTask DisposeAsync()
