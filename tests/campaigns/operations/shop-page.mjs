@@ -136,6 +136,21 @@ for (const fault of ['break', 503, 504])
     assert.ok(commands[0].key);
   });
 
+for (const status of [429, 500])
+  test(`An outcome stays unknown if a retry gets the status ${status}`, async () => {
+    outage = 504;
+    await tab.click('#submit');
+    await tab.expect('It is unknown whether apples-');
+
+    outage = status;
+    const tries = commands.length;
+    await tab.waitFor(() => commands.length >= tries + 2);
+    outage = undefined;
+
+    await tab.expect('History of apples-');
+    assert.deepEqual([await tab.textsOf('#command-error'), (await listOrders()).length], [[''], 3]);
+  });
+
 test('A refusal names its order, and is not retried', async () => {
   await tab.fill('[name=items]', 'x'.repeat(101));
   await tab.click('#submit');
