@@ -121,7 +121,7 @@ class List {
     Object.assign(this.#note, { textContent: text, className });
   }
 
-  #itemOf({ name, facts, time, headers, content, aggregate, error, commands }) {
+  #itemOf({ name, facts, time, headers, content, aggregate, error, commands = [] }) {
     const when = time ? [`, ${this.#timePrefix}`, timeOf(time)] : [];
     const oneLine = content.replaceAll(/\n */g, ' ');
     return create('li', {},

@@ -34,7 +34,7 @@ const charts = [
 ];
 let load = [];
 let cluster = null;   // The last picture.
-let shownChanges = new Set();
+const shownChanges = new Set();
 
 follow(showPicture, disconnected);
 
@@ -167,7 +167,7 @@ function showChanges(changes) {
   const keyOf = ({ at, text }) => `${at} ${text}`;
   for (const { at, text, isProblem } of changes.filter(change => !shownChanges.has(keyOf(change))))
     list.prepend(create('li', { className: isProblem ? 'problem' : '' }, timeOf(at), ` ${text}`));
-  shownChanges = new Set(changes.map(keyOf));
+  for (const change of changes) shownChanges.add(keyOf(change));   // The next poll may reach another instance.
   while (list.childElementCount > EVENTS_MAX) list.lastElementChild.remove();
   find('no-events').hidden = list.childElementCount > 0;
 }
