@@ -86,7 +86,10 @@ internal sealed class ReplicaComparisons(
             round.Ask.Index, [.. round.Digests.Keys.Select(id => Announce(round, vote, id))]);
         if (own.IsOutvoted)
             foreach (var follower in followers.All) installs.End(follower);
-        if (vote.Confirms(server.Id)) log.OnConfirmed(round.Ask.Index, round.Digests[server.Id]);
+
+        // A single server also gets here through 'verify', with a digest that its starts must not repeat.
+        if (vote.Confirms(server.Id) && (round.Digests.Count > 1 || log.IsBehind))
+            log.OnConfirmed(round.Ask.Index, round.Digests[server.Id]);
 
         var isComplete = !round.Digests.Values.Any(digest => digest.IsTemporary);
         _incomplete = isComplete ? 0 : _incomplete + 1;

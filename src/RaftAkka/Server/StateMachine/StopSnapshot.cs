@@ -85,8 +85,9 @@ internal sealed class StopSnapshot(
     private string? Failure() =>
         server.MachineHealth.Suspension is not null ? "its state machine is suspended"
         : _requested is not null && !snapshots.IsTaking ? "the snapshot has failed"
-        : server.Now - _began >= Limit ? "the snapshot takes longer than a stop may"
-        : null;
+        : server.Now - _began < Limit ? null
+        : snapshots.IsTaking ? "the snapshot takes longer than a stop may"
+        : "it is still applying or checking its log";
 
     private void Continue()
     {
