@@ -17,6 +17,7 @@ internal sealed record SettingSample(string Key, string Name, string Strong, str
     // Numbers, durations and switches get their values by themselves.
     private static readonly Dictionary<string, (string Strong, string Weak)> Texts = new()
     {
+        ["healing.accept-replay-through"] = ("7", "8"),
         ["cluster-id"] = ("strong", "weak"),
         ["group"] = ("strong", "weak"),
         ["id"] = ("n7", "n7"),
