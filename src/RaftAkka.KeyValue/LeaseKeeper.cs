@@ -143,7 +143,11 @@ public sealed class LeaseKeeper : IAsyncDisposable
         {
             var ids = Array.ConvertAll(leases, lease => lease.Id);
             var sent = _time.GetTimestamp();
-            var missing = (await _store.RenewLeasesAsync(ids, LeaseTimes.RenewalTimeout(shortest)).ConfigureAwait(false)).ToHashSet();
+
+            // The client resends a renewal until its time limit. If it did so after a lease's deadline, the
+            // store would keep a lease that nobody holds, and its next holder would wait for it to expire.
+            var timeout = LeaseTimes.RenewalTimeout(leases.Min(lease => lease.Remaining));
+            var missing = (await _store.RenewLeasesAsync(ids, timeout).ConfigureAwait(false)).ToHashSet();
             foreach (var lease in leases.Where(lease => !missing.Contains(lease.Id))) lease.OnRenewed(sent);
 
             // Last, because this runs the application's callbacks.

@@ -19,29 +19,28 @@ public sealed class SimulatedLeaseTests
 
     public static TheoryData<string> Cases => [.. LeaseContract.Cases];
 
-    // Without xunit's synchronization context, all continuations stay on the simulation's thread.
     [Theory, MemberData(nameof(Cases))]
-    public Task The_contract_holds(string name) => Task.Run(() =>
+    public Task The_contract_holds(string name) => RunAsync((ann, bob, clock) =>
+        new LeaseContract(ann, bob, clock, tolerance: TimeSpan.FromMilliseconds(500)).RunAsync(name));
+
+    [Fact]
+    public Task A_lost_lease_is_not_renewed_when_the_network_returns() => RunAsync(async (ann, bob, clock) =>
     {
-        var world = new World(
-            new MachineKind((_, _) => new KeyValueMachine(), _ => ""), new WorldSettings { SnapshotChunkBytes = 1 << 16 });
-        var clock = new SimulatedClock(world.Loop);
-        world.StartServers();
-        world.RunUntil(() => world.Leader is not null, TimeSpan.FromMinutes(1));
+        var (lost, kept) = (LeaseOf(ann, "older"), LeaseOf(ann, "younger"));
+        Assert.True(await lost.Acquire());
+        await PassAsync(clock, seconds: 8);
+        Assert.True(await kept.Acquire());
 
-        var story = new LeaseContract(Owner("ann"), Owner("bob"), clock, tolerance: TimeSpan.FromMilliseconds(500)).RunAsync(name);
-        world.RunUntil(() => story.IsCompleted, TimeSpan.FromMinutes(1));
+        // From second 10 on, one renewal of both leases waits in Ann's client. She loses the older one at 27.
+        ann.IsCutOff = true;
+        await PassAsync(clock, seconds: 19.1);
+        Assert.Equal((false, true), (lost.CheckLease(), kept.CheckLease()));
 
-        Assert.Empty(world.Violations.Found);
-        Assert.Equal((true, 0), (story.IsCompleted, world.Loop.ForeignCalls));
-        return story;
+        ann.IsCutOff = false;
+        await PassAsync(clock, seconds: 12);
 
-        RaftLeaseOwner Owner(string owner) => new(
-            new RecordingClient(world, world.AddClient(owner), new CallHistory()), clock, "leases/", isCutOff =>
-            {
-                if (isCutOff) world.Network.Split([owner], [.. world.Servers.Select(server => server.Name)]);
-                else world.Network.MendAll();
-            });
+        Assert.True(await LeaseOf(bob, "older").Acquire());
+        Assert.True(kept.CheckLease());
     });
 
     [Fact]
@@ -72,6 +71,47 @@ public sealed class SimulatedLeaseTests
                 return user.DelayAsync(TimeToLive * user.Pick(0.01, 0.5, 2));
             }));
         }
+    }
+
+    // Without xunit's synchronization context, all continuations stay on the simulation's thread.
+    private static Task RunAsync(Func<ILeaseOwner, ILeaseOwner, TimeProvider, Task> tell) => Task.Run(() =>
+    {
+        var world = new World(
+            new MachineKind((_, _) => new KeyValueMachine(), _ => ""),
+            new WorldSettings { SnapshotChunkBytes = 1 << 16 });
+        var clock = new SimulatedClock(world.Loop);
+        world.StartServers();
+        world.RunUntil(() => world.Leader is not null, TimeSpan.FromMinutes(1));
+
+        var story = tell(Owner("ann"), Owner("bob"), clock);
+        world.RunUntil(() => story.IsCompleted, TimeSpan.FromMinutes(1));
+
+        Assert.Empty(world.Violations.Found);
+        Assert.Equal((true, 0), (story.IsCompleted, world.Loop.ForeignCalls));
+        return story;
+
+        RaftLeaseOwner Owner(string owner) => new(
+            new RecordingClient(world, world.AddClient(owner), new CallHistory()), clock, "leases/",
+            isCutOff =>
+            {
+                if (isCutOff) world.Network.Split([owner], [.. world.Servers.Select(server => server.Name)]);
+                else world.Network.MendAll();
+            });
+    });
+
+    private static Lease LeaseOf(ILeaseOwner owner, string name)
+    {
+        var second = TimeSpan.FromSeconds(1);
+        var timeouts = new TimeoutSettings(second, 30 * second, 5 * second);
+        return owner.Create(new LeaseSettings(name, "owner", timeouts, Config.Empty));
+    }
+
+    private static async Task PassAsync(TimeProvider clock, double seconds)
+    {
+        var passed = new TaskCompletionSource();
+        using var timer = clock.CreateTimer(
+            _ => passed.SetResult(), null, TimeSpan.FromSeconds(seconds), Timeout.InfiniteTimeSpan);
+        await passed.Task;
     }
 
     private static KeyValueClient StoreOf(SimulatedUser user) => new(user.Client) { LeaseIds = user.Random };
