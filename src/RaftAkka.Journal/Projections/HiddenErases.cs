@@ -5,9 +5,9 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
-/// A large erase deletes its events in steps. A projection that is registered or reset between those steps
-/// must not get the remaining events. So until the erase ends, the key <c>f number</c> lists such
-/// projections.
+/// A large erase deletes its events in steps. A projection that is registered between those steps, or is
+/// reset after it has passed those events, must not get the remaining ones: no notice might follow them. So
+/// until the erase ends, the key <c>f number</c> lists such projections.
 /// </summary>
 internal sealed class HiddenErases
 {
@@ -23,13 +23,19 @@ internal sealed class HiddenErases
             if (new Unpacker(all.Value).Contains(name)) _numbers.Add(Keys.Position(all.Key));
     }
 
-    public static void HideUnfinished(IStateWriter state, ReadOnlySpan<byte> name)
+    /// <param name="state">The state.</param>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="before">
+    /// Its record before a reset. An erase with an event beyond that record's offsets is not hidden.
+    /// </param>
+    public static void HideUnfinished(IStateWriter state, ReadOnlySpan<byte> name, ProjectionRecord? before)
     {
         using var names = new Packer();
         using var erases = state.Scan("X"u8, "Y"u8);
         while (erases.MoveNext())
             if (Keys.Position(erases.Key) is var number && NamesOf(state, number) is var known
-                && !new Unpacker(known).Contains(name))
+                && !new Unpacker(known).Contains(name)
+                && (before is null || HasPassed(before, number, state)))
                 state.Put(KeyOf(number), names.Clear().Raw(known).Bytes(name).Written);
     }
 
@@ -50,6 +56,18 @@ internal sealed class HiddenErases
                 && new Unpacker(index).Number() == offset)
                 return true;
         return false;
+    }
+
+    private static bool HasPassed(ProjectionRecord record, long number, IStateReader view)
+    {
+        using var last = new IdRecord(number, DeletedTo: 0, HighestMin: 0)
+            .ScanEvents(view, after: 0, long.MaxValue, descending: true);
+        if (!last.MoveNext()) return true;
+
+        // A loss deletes the records of an unfinished erase, and leaves their index.
+        var offset = new Unpacker(last.Value).Number();
+        return view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset)) is not { } stored
+            || offset <= record.Offsets[Slices.Of(new Unpacker(stored).Bytes())];
     }
 
     private static byte[] KeyOf(long number) => Keys.At("f"u8, number);

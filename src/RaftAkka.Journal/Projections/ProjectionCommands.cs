@@ -58,7 +58,7 @@ internal sealed class ProjectionCommands(
     {
         if (record is null && table.Count >= JournalLimits.ProjectionsMax) return new TooManyProjections();
 
-        if (record is null) feed.Begin(register.Name.Span, after: 0);
+        if (record is null) feed.Begin(register.Name.Span, after: 0, before: null);
         record ??= new ProjectionRecord(register.Tag.ToArray(), [], new long[Slices.Count]);
         if (!register.Tag.Span.SequenceEqual(record.Tag) && counters.HasCatalog)
         {
@@ -194,7 +194,7 @@ internal sealed class ProjectionCommands(
 
         DeleteAll(Keys.Totals(name));
         DeleteAll(Keys.Skipped(name));
-        feed.Begin(name, after: reset is RemoveProjection ? long.MaxValue : offset);
+        feed.Begin(name, after: reset is RemoveProjection ? long.MaxValue : offset, before: record);
         long[] offsets = [.. Enumerable.Repeat(offset, Slices.Count)];
 
         // A pause still waits for the workers that have not confirmed it.

@@ -40,7 +40,7 @@ internal sealed class ProjectionFeed(
 
         // An erase that began before the adoption of level 7 has no notice.
         _wasAdopted = true;
-        foreach (var (name, _) in table.ToArray()) HiddenErases.HideUnfinished(state, name);
+        foreach (var (name, _) in table.ToArray()) HiddenErases.HideUnfinished(state, name, before: null);
     }
 
     /// <summary>Gives every projection the notice of an erase, whatever its tag.</summary>
@@ -92,16 +92,18 @@ internal sealed class ProjectionFeed(
     }
 
     /// <summary>
-    /// A new or reset projection gets only the events that survive. It still gets the notices after its new
-    /// offset, because its external tables may still contain those ids.
+    /// A new projection gets only the events that survive. A reset one also gets its kept events and notices
+    /// after its new offset, because it has yet to store their effects.
     /// </summary>
-    public void Begin(ReadOnlySpan<byte> name, long after)
+    /// <param name="name">The projection's name.</param>
+    /// <param name="after">Its new offset.</param>
+    /// <param name="before">Its record before the reset; null for a new projection.</param>
+    public void Begin(ReadOnlySpan<byte> name, long after, ProjectionRecord? before)
     {
         if (!counters.HasCatalog) return;
 
-        DeleteUpTo(Keys.KeptFor(name), long.MaxValue);
-        DeleteUpTo(Keys.NoticesFor(name), after);
-        HiddenErases.HideUnfinished(state, name);
+        foreach (var prefix in PrefixesOf(name)) DeleteUpTo(prefix, after);
+        HiddenErases.HideUnfinished(state, name, before);
     }
 
     /// <summary>The offsets of all projections' kept events and notices, after an offset.</summary>

@@ -180,7 +180,8 @@ public class ProjectionClient
     /// <summary>
     /// Restarts a projection from an offset, and deletes its totals and its records of skipped events. The
     /// handler gets the events again, but the journal stores its emitted events, reminders and messages only
-    /// for the events that it has never handled. A paused projection stays paused.
+    /// for the events that it has never handled. It still gets the deleted and erased events after the offset
+    /// that it had not passed. A paused projection stays paused.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="afterOffset">

@@ -86,17 +86,23 @@ public sealed class ProjectionFeedTests : IDisposable
         Assert.Empty(await FeedAsync("later"));
     }
 
-    [Fact]
-    public async Task A_reset_gets_the_notice_but_only_the_events_that_survive()
+    [Theory]
+    [InlineData(0, "zoe 2, ann 1, ann 2, zoe 0")]
+    [InlineData(2, "ann 1, ann 2, zoe 0")]
+    public async Task A_reset_keeps_the_deleted_events_after_its_offset_that_were_never_passed(
+        long after, string feed)
     {
-        Write("zoe", 1);
+        Write("zoe", 1, 2);
         Write("ann", 1, 2);
+        Store(offset: 1);
         _journal.Apply(new DeleteEvents(Name("ann"), 1));
         await EraseAsync();
 
-        await Client.ResetAsync("p");
+        await Client.ResetAsync("p", after);
 
-        Assert.Equal(["ann 2", "zoe 0"], await FeedAsync());
+        Assert.Equal(feed, string.Join(", ", await FeedAsync()));
+        Store(offset: 5);
+        AssertNoTrace();
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -111,14 +117,17 @@ public sealed class ProjectionFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task A_large_erase_takes_bounded_steps_and_hides_its_rest_from_those_who_begin_meanwhile()
+    public async Task A_large_erase_takes_bounded_steps_and_hides_its_rest_from_those_who_owe_it_nothing()
     {
         Register("reset");
+        Register("behind");
         Write("zoe", 1, 5000);
+        await Client.ResetAsync("reset", afterOffset: 5000);
         _journal.Apply(new EraseId(Zoe));
         Assert.Equal(JournalLimits.DeleteKeysMax / 4, 5000 - _journal.KindsOfKeys().Count(key => key == 'O'));
 
         await Client.ResetAsync("reset");
+        await Client.ResetAsync("behind");
         Register("later");
         _journal.Reopen();
 
@@ -130,6 +139,7 @@ public sealed class ProjectionFeedTests : IDisposable
         async Task AssertFeedsAsync()
         {
             Assert.Equal(5001, (await FeedAsync()).Count);
+            Assert.Equal(5001, (await FeedAsync("behind")).Count);
             Assert.Equal(["zoe 0"], await FeedAsync("reset"));
             Assert.Empty(await FeedAsync("later"));
         }

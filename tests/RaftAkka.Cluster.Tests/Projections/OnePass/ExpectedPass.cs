@@ -17,7 +17,7 @@ internal sealed class ExpectedPass
     [
         "a deleted event", "an erased event", "a notice", "a repeat after a reset",
         "late effects after a reset", "a skip", "an event of one of several workers", "an added class",
-        "a dropped class", "effects that an operator repeats",
+        "a dropped class", "effects that an operator repeats", "a kept event at a reset",
     ];
 
     private const string Complete = "a projection passes over no event or notice that it must handle";
@@ -138,13 +138,19 @@ internal sealed class ExpectedPass
     {
         // An outside table must still forget the ids whose notices the projection has not had.
         FeedItem[] notices = [.. _lastCallBefore.Keys];
-        _excused.RemoveWhere(item => item.Event is not null);
+
+        // The journal keeps a deleted event until the projection has passed it. An excused one may be gone.
+        var kept = _due.FindAll(item => item.Event is not null && !_history.Survives(item)
+            && !_handled.ContainsKey(item) && !_skipped.Contains(item));
+        if (kept.Exists(item => item.Offset > after && !_excused.Contains(item)))
+            _history.Count("a kept event at a reset");
+        _excused.RemoveWhere(item => item.Event is not null && !kept.Contains(item));
         _excused.UnionWith([.. notices.Where(item => IsDone(item, int.MaxValue))]);
         _due.Clear();
         _skipped.Clear();
         _handled.Clear();
         _reachedBeforeReset = Math.Max(_reachedBeforeReset, _reached);
-        foreach (var item in _history.Surviving.Concat(notices).OrderBy(item => item.Offset))
+        foreach (var item in _history.Surviving.Concat(kept).Concat(notices).OrderBy(item => item.Offset))
             if (item.Offset <= after) _excused.Add(item);
             else if (item.Event is null) _due.Add(item);
             else OnItem(item);
