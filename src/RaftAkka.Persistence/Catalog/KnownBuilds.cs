@@ -28,6 +28,15 @@ internal sealed class KnownBuilds(Payloads payloads)
         ? CatalogValues.EntryOf(Name, new BuildList([.. Own.Union(known.Modules).Take(ModulesMax)]))
         : null;
 
+    /// <summary>
+    /// Identifies this build if the catalog has recorded only other builds. It is null if this build has run
+    /// before, or if none has.
+    /// </summary>
+    public string? NameIfNew(CatalogContent catalog) =>
+        In(catalog).Modules is [_, ..] known && Own.Except(known).Any()
+            ? CatalogValues.HashOf(Own.Order())
+            : null;
+
     private List<Guid> FindOwn()
     {
         Assembly?[] roots =

@@ -22,10 +22,16 @@ internal sealed class ReleaseCheck(
     // All calls of the application wait for the first verdict.
     private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(100);
 
+    // Another instance may record the build meanwhile, and the code in the refusal must still work then.
+    private string? _newBuild;
+
     /// <summary>
     /// False for a client-only process. It runs no handlers, so it must not be recorded as a release.
     /// </summary>
     public bool Records { get; init; } = true;
+
+    /// <inheritdoc cref="KnownBuilds.NameIfNew"/>
+    public required Func<CatalogContent, string?> FindNewBuild { get; init; }
 
     private IReadOnlyList<ICatalogPart> Parts => field ??= createParts();
 
@@ -43,7 +49,9 @@ internal sealed class ReleaseCheck(
                 .ConfigureAwait(false);
     }
 
-    private async Task<bool> TryStepAsync(ClassScan scan, CancellationToken stop)
+    /// <summary>Runs one round of the check.</summary>
+    /// <returns>False if another round must follow.</returns>
+    public async Task<bool> TryStepAsync(ClassScan scan, CancellationToken stop)
     {
         try
         {
@@ -68,18 +76,46 @@ internal sealed class ReleaseCheck(
         return !Records && gate.Admitted.IsCompleted;
     }
 
-    // Only a conflict refuses the release. A permanent failure, as during an unfinished import, is no
-    // evidence of a conflict.
+    private static bool IsTransient(Exception failure) =>
+        failure is RaftClientException { Kind: not FailureKind.Permanent }
+            and not QueryFailedException { IsFinal: true };
+
+    // A failure must not stop a restart or a rollback. If the journal refuses every request, the
+    // application's own calls report that.
     private void OnFailed(Exception failure)
     {
-        var passes = failure is RaftClientException { Kind: not FailureKind.Permanent }
-            and not QueryFailedException { IsFinal: true };
-        if (passes || gate.Judged.IsCompleted)
-        {
+        if (IsTransient(failure) || gate.Judged.IsCompleted)
             log.Debug("The comparison with the catalog will be repeated: {0}", failure.Message);
-            return;
-        }
+        else AdmitUncompared(failure);
+    }
 
+    // Returns null if the comparison of a new build has failed. That build waits for a comparison that
+    // succeeds, or for an operator. The build of a client-only process is never recorded, so it is not new.
+    private async Task<Comparison?> TryCompareAsync(CatalogContent catalog, CancellationToken stop)
+    {
+        try
+        {
+            return await ReleaseComparison.CompareAsync(Parts, catalog, stop).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!IsTransient(e) && e is not NotPermittedException
+            && Records && !stop.IsCancellationRequested && !gate.Admitted.IsCompleted)
+        {
+            if ((_newBuild ??= FindNewBuild(catalog)) is not { } build) throw;
+
+            var waiver = new Conflict($"the build {build} runs without a comparison", "");
+            if (waiver.IsAcceptedIn(catalog)) AdmitUncompared(e);
+            else
+                Refuse(
+                    "This release does not run, because its comparison with the journal's catalog has "
+                    + $"failed: {e.Message.TrimEnd('.')}. Nothing was changed, and the comparison is "
+                    + "repeated. To run this build without it, although it may hide stored data, run "
+                    + $"'raftakka-journal catalog accept {waiver.Code}' with your --cluster and --seed.");
+            return null;
+        }
+    }
+
+    private void AdmitUncompared(Exception failure)
+    {
         log.Warning(
             LogId.ReleaseNotCompared,
             "This release runs without a comparison with the journal's catalog, because that has failed: {0}",
@@ -97,8 +133,9 @@ internal sealed class ReleaseCheck(
             && catalog.Revision != compared)
         {
             compared = catalog.Revision;
-            var (conflicts, entries) =
-                await ReleaseComparison.CompareAsync(Parts, catalog, stop).ConfigureAwait(false);
+            if (await TryCompareAsync(catalog, stop).ConfigureAwait(false) is not var (conflicts, entries))
+                return null;
+
             if (conflicts is not [] && !gate.Admitted.IsCompleted)
             {
                 Refuse(describe(conflicts));

@@ -129,6 +129,7 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
             Logging.GetLogger(application, typeof(ReleaseCheck)))
         {
             Records = !NodeRuntime.Of(application).IsClientOnly,
+            FindNewBuild = catalog => new KnownBuilds(NewPayloads()).NameIfNew(catalog),
         };
 
         // The check only fails when the application shuts down.
