@@ -146,7 +146,7 @@ public sealed record ProjectionOptions
         };
     }
 
-    internal DeclaredReader Declare(string name, Type? handler) =>
+    internal DeclaredReader Declare(string name, string? handler) =>
         new(EventConsumer.Projection, name, JournalPluginId, EventTypes)
         {
             Ids = Ids,

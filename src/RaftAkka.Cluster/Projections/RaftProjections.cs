@@ -17,6 +17,7 @@ using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.Typed.Code;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -59,8 +60,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     public void Start(string name, IProjectionHandler handler, ProjectionOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        var type = handler is FunctionHandler ? null : handler.GetType();
-        Start(name, type, () => (handler, null), options ?? new());
+        Start(name, handler.GetType().ToString(), () => (handler, null), options ?? new());
     }
 
     /// <inheritdoc cref="Start(string, IProjectionHandler, ProjectionOptions?)"/>
@@ -68,7 +68,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         string name, Func<EventEnvelope, ProjectionContext, Task> handler, ProjectionOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Start(name, new FunctionHandler(handler), options);
+        Start(name, FunctionName.Of(handler), () => (new FunctionHandler(handler), null), options ?? new());
     }
 
     /// <summary>
@@ -159,7 +159,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     }
 
     internal void Start(
-        string name, Type? type, Func<(IProjectionHandler, IAsyncDisposable?)> handler,
+        string name, string? handlerName, Func<(IProjectionHandler, IAsyncDisposable?)> handler,
         ProjectionOptions options)
     {
         var (plugin, config) = (options.JournalPluginId, _system.Settings.Config);
@@ -193,7 +193,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         if (monitor.Collision is { } collision) plan.Log.Warning(LogId.NamesCollide, "{0}", collision);
 
         plan.Release = JournalConnection.Of(_system, plugin).Release
-            .GateOf(plan.Options.Declare(name, type), holdsCommands: true);
+            .GateOf(plan.Options.Declare(name, handlerName), holdsCommands: true);
         OwnInterests.Of(_system).Add(plan);
         NodeRuntime.Of(_system).Health.Consumers.Enqueue(
             new(EventConsumer.Projection, name, token => Of(plugin).CheckHealthAsync(name, token)));

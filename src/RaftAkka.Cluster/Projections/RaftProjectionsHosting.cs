@@ -4,6 +4,7 @@ using Akka.Persistence.Query;
 using RaftAkka.Hosting.AkkaInternals;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Persistence.Catalog;
+using RaftAkka.Typed.Code;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -24,8 +25,8 @@ public static class RaftProjectionsHosting
     public static AkkaConfigurationBuilder WithProjection<THandler>(
         this AkkaConfigurationBuilder builder, string name, Action<ProjectionOptions>? configure = null)
         where THandler : class, IProjectionHandler =>
-        Add(builder, name, typeof(THandler), configure, (system, options) => RaftProjections.Get(system)
-            .Start(name, typeof(THandler), RaftProjectionsProvider.Factory(system, typeof(THandler)),
+        Add(builder, name, $"{typeof(THandler)}", configure, (system, options) => RaftProjections.Get(system)
+            .Start(name, $"{typeof(THandler)}", RaftProjectionsProvider.Factory(system, typeof(THandler)),
                 options));
 
     /// <summary>Adds a projection whose handler is a function, which all workers share.</summary>
@@ -36,12 +37,15 @@ public static class RaftProjectionsHosting
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithProjection(
         this AkkaConfigurationBuilder builder, string name,
-        Func<EventEnvelope, ProjectionContext, Task> handler, Action<ProjectionOptions>? configure = null) =>
-        Add(builder, name, handler: null, configure, (system, options) => RaftProjections.Get(system)
-            .Start(name, handler, options));
+        Func<EventEnvelope, ProjectionContext, Task> handler, Action<ProjectionOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(builder, name, FunctionName.Of(handler), configure, (system, options) =>
+            RaftProjections.Get(system).Start(name, handler, options));
+    }
 
     private static AkkaConfigurationBuilder Add(
-        AkkaConfigurationBuilder builder, string name, Type? handler, Action<ProjectionOptions>? configure,
+        AkkaConfigurationBuilder builder, string name, string? handler, Action<ProjectionOptions>? configure,
         Action<ActorSystem, ProjectionOptions> start)
     {
         ArgumentNullException.ThrowIfNull(builder);

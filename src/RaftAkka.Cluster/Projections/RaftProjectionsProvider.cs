@@ -40,7 +40,7 @@ public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjection
             system, RaftPersistence.JournalPluginId, new(StringComparer.Ordinal));
         NodeRuntime.Of(system).Register<IProjectionWork>(new Work(projections));
         foreach (var (name, type, options) in all)
-            projections.Start(name, type, Factory(system, type!), options);
+            projections.Start(name, $"{type}", Factory(system, type!), options);
         return projections;
     }
 

@@ -19,10 +19,6 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IdFilter? Ids { get; init; }
 
-    /// <summary>The class of a projection's handler.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Handler { get; init; }
-
     /// <summary>
     /// The unlisted classes that an upcaster or an adapter of a release with this list turns into listed
     /// ones. Unlike <see cref="Converted"/>, they never cause a release to be refused, because a rollback may

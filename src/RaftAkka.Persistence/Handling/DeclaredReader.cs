@@ -17,8 +17,8 @@ internal sealed record DeclaredReader(
     /// <summary>The ids that a projection reads. The servers select those of a view.</summary>
     public IdChoice? Ids { get; init; }
 
-    /// <summary>The class of a projection's handler; null for a function.</summary>
-    public Type? Handler { get; init; }
+    /// <summary>Names the class or the function that handles a projection's events.</summary>
+    public string? Handler { get; init; }
 
     /// <summary>Its tag; null if it has none, or if it may start before any event has the tag.</summary>
     public string? RequiredTag { get; init; }

@@ -66,7 +66,6 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
         var own = Hashed with
         {
             Converted = [.. converted],
-            Handler = reader.Handler?.ToString(),
             Upcast = IsProjection ? await _upcasts.FindAsync(catalog, token).ConfigureAwait(false) : null,
         };
         return new Comparison(conflicts, ChangeFor(own, lists, catalog));
@@ -84,7 +83,7 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
             ? catalog.StoredClasses().Where(one => one.FindClass(payloads) is not null)
                 .Select(one => one.Name)
             : own.Classes;
-        if (same.Converted.ToHashSet().SetEquals(own.Converted) && same.Handler == own.Handler
+        if (same.Converted.ToHashSet().SetEquals(own.Converted)
             && !own.Classes.Except(same.Classes).Any() && !taken.Any(IsDropped)
             && !lists.Exists(one => one.Revision > entry.Revision && own.IsWiderThan(one.As<ReaderEntry>())))
             return [];

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
@@ -14,23 +15,28 @@ namespace RaftAkka.Persistence.Handling;
 internal sealed class RenameCheck(DeclaredReader reader, JournalClient journal, ActorSystem system)
     : ICatalogPart
 {
+    private const string Prefix = "handler/";
+
     public async Task<Comparison> CompareAsync(CatalogContent catalog, CancellationToken token)
     {
-        if (reader.Handler?.ToString() is not { } handler) return new Comparison([], []);
+        // The projection's own start reports an invalid name.
+        if (reader.Handler is not { } handler
+            || !ProjectionRecord.IsName(Encoding.UTF8.GetBytes(reader.Name ?? "")))
+            return new Comparison([], []);
 
         var release = JournalConnection.Of(system, reader.Journal).Release;
-        var conflicts = new List<Conflict>();
-        foreach (var lists in catalog.Under($"reader/{reader.Kind}/").GroupBy(one => one.Name.Split('/')[2]))
-        {
-            var (old, last) = (lists.Key, lists.Last().As<ReaderEntry>());
-            if (last.Handler == handler && last.System == system.Name
-                && !release.Has(ReaderEntry.KeyOf(reader.Kind, old))
+        var (own, conflicts) = (new HandlerEntry(system.Name, handler), new List<Conflict>());
+        var twins = catalog.Under(Prefix).Where(one => one.As<HandlerEntry>() == own)
+            .Select(one => one.Name[Prefix.Length..]).ToList();
+        foreach (var old in twins)
+            if (!release.Has(ReaderEntry.KeyOf(reader.Kind, old))
                 && await ExistsAsync(old, token).ConfigureAwait(false)
-                && !await ExistsAsync(reader.Name, token).ConfigureAwait(false))
+                && !await ExistsAsync(reader.Name!, token).ConfigureAwait(false))
                 conflicts.Add(Repeats(old));
-        }
 
-        return new Comparison(conflicts, []);
+        return new Comparison(
+            conflicts,
+            twins.Contains(reader.Name!) ? [] : [CatalogValues.EntryOf(Prefix + reader.Name, own)]);
     }
 
     private async Task<bool> ExistsAsync(string name, CancellationToken token) =>
@@ -43,4 +49,9 @@ internal sealed class RenameCheck(DeclaredReader reader, JournalClient journal, 
         + $"handle all events again, and repeat their effects. Keep the name '{old}': its tag and its event "
         + "types may change. To begin anew and repeat all effects, stop the old one everywhere, and run "
         + $"'raftakka-journal projections remove {old}'.");
+
+    /// <summary>The value of the entry <c>handler/NAME</c>, which is a stored format.</summary>
+    /// <param name="System">The name of the actor system.</param>
+    /// <param name="Handler">The class or the function with which the projection has last started.</param>
+    private sealed record HandlerEntry(string System, string Handler);
 }

@@ -34,6 +34,20 @@ public sealed class ProjectionChangeTests : ReleaseTest
     }
 
     [Fact]
+    public async Task A_function_under_a_new_name_is_refused_but_another_function_runs()
+    {
+        await RunAsync(WithFunction("sums", new Sums().HandleAsync), first => TotalsAsync(first));
+
+        var refusal = await RefuseAsync(WithFunction("totals", new Sums().HandleAsync));
+
+        Assert.Contains("Sums.HandleAsync of the projection 'sums'", refusal);
+        await RunAsync(WithFunction("totals", (_, _) => Task.CompletedTask));
+
+        static Release WithFunction(string name, Func<EventEnvelope, ProjectionContext, Task> handler) =>
+            Plain with { Configure = akka => akka.WithProjection(name, handler) };
+    }
+
+    [Fact]
     public async Task A_tag_that_nothing_can_have_is_refused_unless_the_reader_has_run_with_it()
     {
         var both = Tagged(allows: false);

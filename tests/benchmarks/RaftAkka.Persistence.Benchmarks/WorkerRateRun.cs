@@ -39,7 +39,9 @@ internal static class WorkerRateRun
     {
         await using var application = Application.OnRaft(cluster.Seeds);
         var (projections, name) = (RaftProjections.Get(application.System), $"{Guid.NewGuid():N}");
-        await projections.ListAsync();   // Connects.
+
+        // Beside the last round's projection, the catalog would take this one for a renamed one.
+        foreach (var earlier in await projections.ListAsync()) await projections.RemoveAsync(earlier.Name);
 
         var clock = Stopwatch.StartNew();
         projections.Start(name, (envelope, context) =>

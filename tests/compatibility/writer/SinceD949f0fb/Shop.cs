@@ -132,16 +132,20 @@ internal sealed class Shop(JournalApplication application, string round)
             OnFailure = ProjectionFailure.Skip,
             Attempts = 1,
         };
+
+        // With the first round's function, the catalog would take a new projection for a renamed one.
+        Func<EventEnvelope, ProjectionContext, Task> count =
+            round == "a" ? CountAsync : (envelope, context) => CountAsync(envelope, context);
         await RunAsync("billing", BillAsync, skipping with { Workers = round == "a" ? 2 : 3 });
-        await RunAsync($"{round}-all", CountAsync, skipping with { Tag = null });
+        await RunAsync($"{round}-all", count, skipping with { Tag = null });
         foreach (var name in new[] { $"{round}-paused", $"{round}-reset", "removed" })
-            await RunAsync(name, CountAsync, skipping);
+            await RunAsync(name, count, skipping);
         await projections.PauseAsync($"{round}-paused");
 
         var minute = TimeSpan.FromMinutes(1);
         var retrying =
             new ProjectionOptions { Tag = Order, Workers = 1, MinBackoff = minute, MaxBackoff = minute };
-        projections.Start($"{round}-failing", CountAsync, retrying);
+        projections.Start($"{round}-failing", count, retrying);
         using var deadline = new CancellationTokenSource(JournalApplication.WaitMax);
         while ((await projections.GetStatusAsync($"{round}-failing", deadline.Token)).Failures is [])
             await Task.Yield();
