@@ -44,7 +44,7 @@ internal static class StoredValues
         this JournalClient journal, CancellationToken token) =>
         journal.ListRemindersAsync([], long.MaxValue, token).Select(one => OfMessage(one.Message));
 
-    private static StoredValue OfEvent(ReadOnlyMemory<byte> record)
+    public static StoredValue OfEvent(ReadOnlyMemory<byte> record)
     {
         try
         {

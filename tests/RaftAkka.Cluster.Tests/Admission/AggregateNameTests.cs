@@ -33,6 +33,27 @@ public sealed class AggregateNameTests : ReleaseTest
     }
 
     [Fact]
+    public async Task With_a_new_class_state_and_name_an_aggregate_is_known_by_its_events()
+    {
+        await RunAsync(First, FillAsync("ann"));
+
+        var refusal = await RefuseAsync(Release.Of<Jar>("jar"));
+
+        Assert.Matches("Jar applies the events that .*Purse has stored .*\"purse-ann\"", refusal);
+        await RunAsync(
+            Release.Of<Jar>("jar", "purse-", "purse"),
+            async renamed => Assert.Equal(1, await renamed.Of<Jar>().QueryAsync("ann", new CountCoins())));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_new_aggregate_may_replace_one_unless_it_alone_applies_its_events(bool areShared)
+    {
+        await RunAsync(First, FillAsync("ann"));
+
+        await RunAsync(areShared ? Release.Of<Jar>("jar").With<TallJar>("tall") : Release.Of<Safe>("safe"));
+    }
+
+    [Fact]
     public async Task Aggregates_come_and_go_and_a_name_without_data_may_change()
     {
         await RunAsync(First.With<Safe>("safe"), FillAsync("ann"));

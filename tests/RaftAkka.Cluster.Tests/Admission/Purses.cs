@@ -53,6 +53,15 @@ internal sealed class Safe() : Container<Notes>(new(0), notes => notes.Count)
     protected override Notes Apply(Notes state, object stored) => new(state.Count + 1);
 }
 
+/// <summary>A <see cref="Purse"/> with another class and state, whose code names its events.</summary>
+internal class Jar() : Container<Notes>(new(0), notes => notes.Count)
+{
+    protected override Notes Apply(Notes state, object stored) =>
+        stored is Filled ? new(state.Count + 1) : state;
+}
+
+internal sealed class TallJar : Jar;
+
 /// <summary>Stores each event that it gets, and answers with their number.</summary>
 internal sealed class Till : ReceivePersistentActor
 {

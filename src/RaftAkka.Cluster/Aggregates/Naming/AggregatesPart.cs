@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Catalog;
 using RaftAkka.Settings;
 
@@ -9,7 +10,10 @@ namespace RaftAkka.Cluster.Aggregates.Naming;
 /// </summary>
 /// <param name="today">The aggregates of this release.</param>
 /// <param name="stored">Looks up stored data in the journal.</param>
-internal sealed class AggregatesPart(IReadOnlyList<AggregateEntry> today, StoredUnderNames stored)
+/// <param name="applies">Whether an aggregate of this release applies the events of some classes.</param>
+internal sealed class AggregatesPart(
+    IReadOnlyList<AggregateEntry> today, StoredUnderNames stored,
+    Func<AggregateEntry, HashSet<StoredType>, bool> applies)
     : ICatalogPart
 {
     public async Task<Comparison> CompareAsync(CatalogContent catalog, CancellationToken token)
@@ -21,6 +25,7 @@ internal sealed class AggregatesPart(IReadOnlyList<AggregateEntry> today, Stored
             var earlier = FindEarlier(own, ran);
             conflicts.Add(await FindMovedIdsAsync(own, earlier, ran, token).ConfigureAwait(false)
                 ?? await FindTakenIdsAsync(own, ran, token).ConfigureAwait(false));
+            if (earlier is []) conflicts.Add(await FindLeftIdsAsync(own, ran, token).ConfigureAwait(false));
             conflicts.Add(await FindLeftQueueAsync(own, earlier, ran, token).ConfigureAwait(false));
             conflicts.Add(await FindTakenQueueAsync(own, ran, token).ConfigureAwait(false));
         }
@@ -62,6 +67,34 @@ internal sealed class AggregatesPart(IReadOnlyList<AggregateEntry> today, Stored
                 + $"it has stored events under '{old.IdPrefix}'{was}, such as those of {Quote(id)}. Its ids "
                 + $"would begin again without them. Add it as '{old.Name}' as before, or set "
                 + $"IdPrefix = \"{old.IdPrefix}\" and Region = \"{old.Region}\".");
+        }
+
+        return null;
+    }
+
+    // If the class, the state and the name have all changed, only the events identify the aggregate. They are
+    // no evidence if another aggregate applies them too, or if the new one has ids already.
+    private async Task<Conflict?> FindLeftIdsAsync(
+        AggregateEntry own, List<AggregateEntry> ran, CancellationToken token)
+    {
+        var prefixes = ran.ConvertAll(one => one.IdPrefix);
+        var gone = ran.Where(one => one.System == own.System && !today.Any(next => IsHeir(next, one)));
+        foreach (var old in gone.Reverse().DistinctBy(one => one.IdPrefix))
+        {
+            if (await stored.FindIdAsync(old.IdPrefix, prefixes, token).ConfigureAwait(false) is not { } id)
+                continue;
+
+            var events = await stored.SampleClassesAsync(old.IdPrefix, prefixes, token).ConfigureAwait(false);
+            if (!today.Where(next => applies(next, events)).SequenceEqual([own])
+                || await stored.FindIdAsync(own.IdPrefix, prefixes, token).ConfigureAwait(false) is not null)
+                continue;
+
+            return new Conflict(
+                $"{own.Class}.IdPrefix={own.IdPrefix} in {own.System}, not {old.IdPrefix}",
+                $"The new aggregate {own.Class} applies the events that {old.Class} has stored under "
+                + $"'{old.IdPrefix}', such as those of {Quote(id)}, and this release lacks that class. With "
+                + $"the IdPrefix '{own.IdPrefix}', its ids would begin again without them. Add it as "
+                + $"'{old.Name}', or set IdPrefix = \"{old.IdPrefix}\" and Region = \"{old.Region}\".");
         }
 
         return null;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Catalog;
 using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
@@ -15,7 +16,9 @@ internal sealed class StoredUnderNames(JournalClient journal)
 {
     // Each lookup costs a query, and an aggregate may be about to take over millions of ids from actors.
     private const int DecisionLookupsMax = 1000;
+    private const int SampledIdsMax = 20;
 
+    private readonly Dictionary<string, HashSet<StoredType>> _samples = [];
     private readonly Dictionary<(string Question, string Name), string?> _answers = [];
 
     /// <summary>
@@ -36,6 +39,23 @@ internal sealed class StoredUnderNames(JournalClient journal)
         journal.ListRemindersAsync(Encoding.UTF8.GetBytes($"{region}/"), 1, token)
             .Select(one => one.Recipient),
         token);
+
+    /// <summary>Reads the classes of the first events of the first ids with a prefix.</summary>
+    public async Task<HashSet<StoredType>> SampleClassesAsync(
+        string prefix, IEnumerable<string> others, CancellationToken token)
+    {
+        if (_samples.TryGetValue(prefix, out var known)) return known;
+
+        var classes = new HashSet<StoredType>();
+        await foreach (var id in IdsAsync(prefix, others, token).Take(SampledIdsMax).ConfigureAwait(false))
+        {
+            var read = new ReadPage(Source.Id, Encoding.UTF8.GetBytes(id), 0, long.MaxValue);
+            var page = await journal.QueryAsync(read, token).ConfigureAwait(false);
+            classes.UnionWith(page.ReadItems().Select(item => StoredValues.OfEvent(item.Bytes).Type));
+        }
+
+        return _samples[prefix] = classes;
+    }
 
     private async Task<string?> AskOnceAsync(
         string question, string name, IAsyncEnumerable<string> found, CancellationToken token) =>

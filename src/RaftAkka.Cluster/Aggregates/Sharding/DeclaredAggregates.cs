@@ -14,13 +14,27 @@ internal sealed class DeclaredAggregates(IEnumerable<AggregateRegistration> adde
 
     public string JournalIn(ActorSystem system) => ReminderSettings.Read(system.Settings.Config).Journal;
 
-    public ICatalogPart CreatePart(JournalClient journal, Payloads payloads) =>
-        new AggregatesPart([.. added.Select(one => EntryOf(one, payloads))], new StoredUnderNames(journal));
+    public ICatalogPart CreatePart(JournalClient journal, Payloads payloads)
+    {
+        return new AggregatesPart(
+            [.. added.Select(one => EntryOf(one, payloads))], new StoredUnderNames(journal), Applies);
+
+        // A class that this release lacks is no evidence, because an upcaster may convert it.
+        bool Applies(AggregateEntry entry, HashSet<StoredType> stored)
+        {
+            var aggregate = added.First(one => one.Name == entry.Name).Class;
+            var known = stored.Select(one => one.FindClass(payloads)).OfType<Type>().ToList();
+            return known is not []
+                && known.TrueForAll(type => AppliedEvents.Includes(aggregate, StateOf(aggregate), type));
+        }
+    }
+
+    private static Type StateOf(Type aggregate) =>
+        aggregate.WithBases().First(type => type.Definition() == typeof(Aggregate<>)).GenericTypeArguments[0];
 
     private static AggregateEntry EntryOf(AggregateRegistration added, Payloads payloads)
     {
-        var state = added.Class.WithBases().First(type => type.Definition() == typeof(Aggregate<>))
-            .GenericTypeArguments[0];
+        var state = StateOf(added.Class);
         return new AggregateEntry(
             payloads.System.Name, added.Class.ToString(),
             state.IsOfDotNet() ? null : payloads.TypedValues?.Names.Of(state)?.Name, added.Name,
