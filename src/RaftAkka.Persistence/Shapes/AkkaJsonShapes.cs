@@ -51,6 +51,10 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
     private static bool IsPassed(JsonObjectContract owner, JsonProperty property) =>
         owner.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is not null;
 
+    private static bool IsCreator(JsonObjectContract owner, ConstructorInfo constructor) =>
+        constructor.GetParameters().Select(one => one.Name)
+            .SequenceEqual(owner.CreatorParameters.Select(one => one.UnderlyingName));
+
     private static bool IsRequired(JsonProperty property) =>
         property.Required is Required.Always or Required.AllowNull;
 
@@ -65,7 +69,8 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
         var missing = IsRequired(property) ? new MissingValue(default, IsInvented: true)
             : owner.OnDeserializedCallbacks.Count > 0 ? default
             : MissingValue.Of(
-                owner.UnderlyingType, source, parameter, shape, () => (ReadWithout(owner, property), true));
+                owner.UnderlyingType, source, parameter, shape, () => (ReadWithout(owner, property), true),
+                Array.Find(owner.UnderlyingType.GetConstructors(Types.Own), one => IsCreator(owner, one)));
 
         // Reflection returns a nullable enum's default as a number, and a struct's default as null.
         var declared = parameter is { HasDefaultValue: true, DefaultValue: { } constant }
@@ -77,6 +82,7 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
             Setters = [.. SettersOf(owner, source).Order(StringComparer.Ordinal)],
             Default = missing.Outline,
             LacksDefault = missing.IsInvented,
+            HasVaryingDefault = missing.IsVarying,
             IgnoredDefault = ValueOutline.Agree(declared, missing.Outline) ? default : declared,
             MayBeOmitted = true,
             MayBeRemoved = IsRequired(property) || source.IsDefined(typeof(ObsoleteAttribute))
@@ -86,11 +92,10 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
 
     // Json.NET runs no constructor of a struct with setters, but the programmer expects its defaults.
     private static ParameterInfo? ParameterOf(JsonObjectContract owner, JsonProperty property) =>
-        owner.UnderlyingType.GetConstructors(Types.Own).Select(one => one.GetParameters())
-            .Where(all => all.Select(one => one.Name)
-                    .SequenceEqual(owner.CreatorParameters.Select(one => one.UnderlyingName))
+        owner.UnderlyingType.GetConstructors(Types.Own)
+            .Where(one => IsCreator(owner, one)
                 || (owner.UnderlyingType.IsValueType && owner.CreatorParameters.Count == 0))
-            .SelectMany(all => all)
+            .SelectMany(one => one.GetParameters())
             .FirstOrDefault(one => Construction.AreAlike(one.Name, property.UnderlyingName));
 
     private static IEnumerable<string> SettersOf(JsonObjectContract owner, MemberInfo member) =>

@@ -19,7 +19,8 @@ internal static class MemberRisks
         if (!HasMembers(type.Today) || !type.Earlier.Any(HasMembers)) return [];
 
         var own = (type.Today.Members ?? []).Where(one => one.Library is null);
-        return own.Select(member => OfChangedDefault(type, member) ?? OfNewMember(type, member))
+        return own
+            .Select(one => OfChangedDefault(type, one) ?? OfNewMember(type, one) ?? OfVarying(type, one))
             .OfType<TypeRisk>().Concat(isWritten ? OfRemovedMembers(type, isTyped) : []);
     }
 
@@ -77,6 +78,21 @@ internal static class MemberRisks
             member, $"{name} without default",
             $"{name} is new and has no default, so nothing says what it is in older values. Give it a "
             + "default, such as = null or = 0, and do not make it required.");
+    }
+
+    // An earlier default that is unknown may have varied, too.
+    private static TypeRisk? OfVarying(TypeHistory type, MemberShape member)
+    {
+        if (!member.HasVaryingDefault || type.Earlier.Any(old => old.Covers(member)
+                && old.Find(member) is null or { Default.ValueKind: JsonValueKind.Undefined }))
+            return null;
+
+        var name = $"{type.Today.Name}.{member.Name}";
+        return WhereMissing(
+            member, $"{name} varies",
+            $"The default of {name} comes from a clock, random numbers, the host or a mutable static field. "
+            + "Where the member is not stored, each read may give it another value. Give it a constant "
+            + "default, such as = null, and pass the value where you create the object.");
     }
 
     private static TypeRisk WhereMissing(MemberShape member, string subject, string text) => new(

@@ -121,6 +121,13 @@ internal sealed record MemberShape(string Name, int Type)
     /// <summary>Whether its class declares no default for it.</summary>
     public bool LacksDefault { get; init; }
 
+    /// <summary>
+    /// Whether the serializer would use a default that varies. Only today's shape needs it, so it is not
+    /// stored.
+    /// </summary>
+    [JsonIgnore]
+    public bool HasVaryingDefault { get; init; }
+
     /// <summary>The default of its parameter, if the serializer ignores that; otherwise undefined.</summary>
     public JsonElement IgnoredDefault { get; init; }
 

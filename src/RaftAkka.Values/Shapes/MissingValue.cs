@@ -11,6 +11,9 @@ namespace RaftAkka.Typed.Shapes;
 /// <param name="IsInvented">Whether the member gets null or zero although its class does not say so.</param>
 internal readonly record struct MissingValue(JsonElement Outline, bool IsInvented)
 {
+    /// <summary>Whether the value comes from a clock, random numbers, the host or a mutable field.</summary>
+    public bool IsVarying { get; init; }
+
     /// <summary>
     /// The value that the typed-value serializer assigns. This runs a constructor of the owner.
     /// </summary>
@@ -44,9 +47,10 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
     /// <param name="parameter">The constructor's parameter for the member; null if there is none.</param>
     /// <param name="shape">The shape of the member's type.</param>
     /// <param name="read">Makes an owner without the member, and returns the member's value.</param>
+    /// <param name="constructor">The constructor that the serializer calls, if that is known.</param>
     public static MissingValue Of(
         Type owner, MemberInfo member, ParameterInfo? parameter, Shape shape,
-        Func<(object? Value, bool IsKnown)> read)
+        Func<(object? Value, bool IsKnown)> read, ConstructorInfo? constructor = null)
     {
         // An F# record has no defaults, so an option is the way to add a field.
         var lacksDefault = shape.Some is null
@@ -59,14 +63,20 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
             var type = (member as FieldInfo)?.FieldType ?? ((PropertyInfo)member).PropertyType;
             var isInvented = Equals(value, type.Zero())
                 && (lacksDefault || (value is null && parameter is null && ForbidsNull(member)));
-            if (MayVary(owner, member)) return new(default, isInvented);
+            if (MayVary(owner, member, owner.GetConstructors(Types.Own)))
+                return new(default, isInvented)
+                {
+                    // Another constructor, or a branch that has not run, is no evidence.
+                    IsVarying = constructor is not null && !Equals(value, type.Zero())
+                        && MayVary(owner, member, [constructor]),
+                };
 
             // Read the value twice, because the code may hide a random source behind an interface, or behind
             // many calls.
             var outline = ValueOutline.Of(value, shape);
             var again = read().Value;
             var repeats = Equals(value, again) || ValueOutline.Agree(outline, ValueOutline.Of(again, shape));
-            return new(repeats ? outline : default, isInvented);
+            return new(repeats ? outline : default, isInvented) { IsVarying = !repeats };
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -90,13 +100,13 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
         ? new NullabilityInfoContext().Create(field)
         : new NullabilityInfoContext().Create((PropertyInfo)member)).ReadState == NullabilityState.NotNull;
 
-    private static bool MayVary(Type owner, MemberInfo member)
+    private static bool MayVary(Type owner, MemberInfo member, ConstructorInfo[] all)
     {
         var code = (member as PropertyInfo)?.GetMethod ?? member;
         if (code is MethodInfo && Varies(code)) return true;
 
         // A record's copy constructor never runs here.
-        var constructors = owner.GetConstructors(Types.Own).Where(one =>
+        var constructors = all.Where(one =>
             (one.GetParameters() is not [var copy] || copy.ParameterType != owner)
             && !MethodBodies.OnlyStores(one));
         return constructors.Any(constructor => Immutability.FieldsOf(owner)

@@ -140,6 +140,17 @@ public sealed class ShapeRiskTests(Releases releases) : IClassFixture<Releases>
         Assert.Empty(releases.Of(isTyped).Risks(typeof(Now.Quantified), ran));
     }
 
+    [Theory, InlineData(typeof(Was.Charged)), InlineData(typeof(Was.Ordered))]
+    public void With_Akkas_JSON_a_default_may_not_begin_to_vary(Type ran)
+    {
+        var risk = Assert.Single(_json.Risks(typeof(Now.ChargedToday), ran));
+
+        Assert.Equal("Now.ChargedToday.Quantity varies", risk.Subject);
+        Assert.True(risk.Affects(_json.Write(new Was.Charged(1))));
+        Assert.False(risk.Affects(_json.Write(new Now.ChargedToday(1))));
+        Assert.Empty(_json.Risks(typeof(Now.ChargedToday), ran, typeof(Now.ChargedToday)));
+    }
+
     [Fact]
     public void An_event_that_goes_to_the_upcaster_is_not_affected()
     {
@@ -325,6 +336,7 @@ public sealed class ShapeRiskTests(Releases releases) : IClassFixture<Releases>
     [InlineData(typeof(Now.Box<Now.Color>), typeof(Was.Box<Was.Color>), false)]
     [InlineData(typeof(Now.Several), typeof(Was.Single), false)]
     [InlineData(typeof(Now.AllowedInJson), typeof(Was.Charged), false)]
+    [InlineData(typeof(Now.StampedWhenMade), typeof(Was.Charged), false)]
     public void A_harmless_change_is_no_risk(Type today, Type ran, bool isTyped) =>
         Assert.Empty(releases.Of(isTyped).Risks(today, ran));
 

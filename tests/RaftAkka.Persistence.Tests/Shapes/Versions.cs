@@ -202,6 +202,25 @@ internal static class Now
         public required int Currency { get; init; }
     }
 
+    public sealed record ChargedToday(int Price)
+    {
+        public int Quantity { get; init; } = DateTime.Today.Day;
+    }
+
+    // Akka's JSON calls the constructor without parameters.
+    public sealed class StampedWhenMade()
+    {
+        public StampedWhenMade(int price) : this()
+        {
+            Price = price;
+            Day = DateTime.Today.Day;
+        }
+
+        public int Price { get; init; }
+
+        public int Day { get; init; } = 1;
+    }
+
     public sealed record ChargedUnset(int Price)
     {
         public string Currency { get; init; } = null!;
