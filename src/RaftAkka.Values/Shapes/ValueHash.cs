@@ -13,7 +13,7 @@ namespace RaftAkka.Typed.Shapes;
 internal sealed class ValueHash(Dictionary<object, ulong>? labels)
 {
     // Raise it with every change of the hash, or two versions report each other as diverged.
-    private const int Version = 1;
+    public const int Version = 1;
 
     private static readonly ValueHash Shallow = new(labels: null);
 
@@ -137,7 +137,7 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
         return sum;
     }
 
-    private static ulong Text(string text)
+    public static ulong Text(string text)
     {
         var hash = 1UL;
         foreach (var one in text) hash = Mix(hash, one);
@@ -145,7 +145,7 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
     }
 
     // The finalizer of SplitMix64.
-    private static ulong Mix(ulong hash, ulong next)
+    public static ulong Mix(ulong hash, ulong next)
     {
         var mixed = ((hash + 1) * 0x9E3779B97F4A7C15) + next;
         mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;

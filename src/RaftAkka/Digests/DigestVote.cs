@@ -18,6 +18,14 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
         IsProven(digests[server])
         || members.Servers.All(member => !members.IsVoter(member.Id) || Has(member.Id, digests[server]));
 
+    /// <summary>The same, but the snapshots of a majority may have their bytes in different orders.</summary>
+    public bool Supports(ServerId server)
+    {
+        var own = digests[server];
+        return Confirms(server) || (!IsCanonical(own) && members.HasMajority(voter =>
+            digests.TryGetValue(voter, out var its) && its.Format == own.Format && !Contradict(own, its)));
+    }
+
     private (ReplicaState State, string Remark) Judge(Digest own)
     {
         if (!own.HasHash) return (ReplicaState.NotCompared, own.Problem);

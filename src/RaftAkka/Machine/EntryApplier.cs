@@ -98,8 +98,11 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     }
 
     /// <summary>Continues after a snapshot whose state the machine has.</summary>
-    public void ResumeFrom(SnapshotHead head, SessionTable sessions) =>
+    public void ResumeFrom(SnapshotHead head, SessionTable sessions)
+    {
         (Last, _configuration, Sessions, IsSuspended) = (head.Last, head.Configuration, sessions, false);
+        features.Results.Clear();
+    }
 
     // Any command may touch the disk. The caller's thread takes that risk only for a client that waits, and
     // only if the disk has just kept up with the log.
@@ -152,7 +155,9 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
         {
             case EntryKind.Commands:
                 if (!CommandBatch.TryDecode(entry.Payload, out var batch)) throw Undecodable(entry);
-                return Sessions.Apply(entry, batch, _machine, isAwaited);
+                var results = Sessions.Apply(entry, batch, _machine, isAwaited || features.HasResultsInBytes);
+                if (features.HasResultsInBytes) features.Results.Add(entry, results);
+                return results;
 
             case EntryKind.Configuration:
                 // A copy, so that snapshots do not keep the message's buffer in memory.
@@ -186,7 +191,11 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
                 _clock.Tick(entry, Sessions);
                 return [];
 
-            case EntryKind.NoOp or EntryKind.Digest:
+            case EntryKind.Digest:
+                if (LoggedDigest.Decode(entry.Payload.Span) is { } digest) features.Results.OnLogged(digest);
+                return [];
+
+            case EntryKind.NoOp:
                 return [];
 
             default:

@@ -1,3 +1,4 @@
+using RaftAkka.Digests;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Snapshots;
@@ -57,6 +58,13 @@ internal sealed class MachineFeatures(IStateMachine machine)
     public TypeWarnings? TypeWarnings { get; } = Find<IHasTypeWarnings>(machine)?.TypeWarnings;
 
     public string? CommandType { get; } = Find<IKnowsCommandType>(machine)?.CommandType;
+
+    /// <summary>Always empty for the built-in machines, which have feature levels instead.</summary>
+    public ResultHashes Results { get; } = Find<IHashesResults>(machine)?.Results ?? new();
+
+    /// <summary>Whether the machine is an application's, and leaves it to us to hash its results.</summary>
+    public bool HasResultsInBytes { get; } =
+        Find<IBuiltInMachine>(machine) is null && Find<IHashesResults>(machine) is null;
 
     public static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
     {

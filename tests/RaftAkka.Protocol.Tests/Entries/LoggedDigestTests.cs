@@ -6,14 +6,19 @@ public sealed class LoggedDigestTests
     private const string Hash = "f0f1f2f3f4f5f6f7f8f9fafbfcfdfeff";
     private const string Magic = "5261667444696731";
     private const string Entry = "0300000000000000" + "2a00000000000000";
+    private const string Result = "05000000" + "02000000" + "07000000" + "01efcdab";
 
     [Fact]
     public void The_bytes_never_change()
     {
-        var digest = new LoggedDigest(new EntryId(new Term(3), new LogIndex(42)), Format, Hash);
+        ResultHash[] results = [new(new LogIndex(37), new LogIndex(40), Member: 7, Hash: 0xabcdef01)];
+        var digest = new LoggedDigest(new EntryId(new Term(3), new LogIndex(42)), Format, Hash, results);
 
-        Assert.Equal(Magic + Entry + Format + Hash, Convert.ToHexStringLower(digest.Encode()));
-        Assert.Equal(digest, LoggedDigest.Decode(digest.Encode()));
+        var decoded = LoggedDigest.Decode(digest.Encode())!;
+
+        Assert.Equal(Magic + Entry + Format + Hash + Result, Convert.ToHexStringLower(digest.Encode()));
+        Assert.Equal(digest, decoded with { Results = results });
+        Assert.Equal(results, decoded.Results);
     }
 
     [Theory]

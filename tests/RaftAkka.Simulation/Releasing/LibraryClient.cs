@@ -35,7 +35,7 @@ internal sealed class LibraryClient : IDisposable
 
         void Look()
         {
-            if (call.Outcome.IsCompletedSuccessfully) acknowledged(book, Decode<int>(call));
+            if (call.Outcome.IsCompletedSuccessfully) acknowledged(book, Decode<Loan>(call).Days);
             if (_hasEnded) return;
 
             if (call.Outcome.IsCompleted) KeepLending(acknowledged);

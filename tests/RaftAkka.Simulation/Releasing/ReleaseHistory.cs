@@ -18,13 +18,19 @@ internal sealed class ReleaseHistory
 
     // The rules that have run since the only full backup.
     private readonly HashSet<int> _rules = [];
-    private LibraryRelease _release = new(Days: 1);
+    private LibraryRelease _release;
 
     public ReleaseHistory(ulong seed)
     {
         _seed = seed;
         _library = new LibrarySite(seed, servers: seed % 3 == 0 ? 1 : 3);
-        Start(_release);
+        var form = (seed % 4) switch
+        {
+            0 => LibraryForm.OwnCodec,
+            3 => LibraryForm.Bytes,
+            _ => LibraryForm.Typed,
+        };
+        Start(_release = new LibraryRelease(form, Days: 1));
         RequireService();
         _library.AwaitBackup();
     }
@@ -40,12 +46,10 @@ internal sealed class ReleaseHistory
     {
         Lend();
 
-        // A digest of another class of state proves nothing, so no release changes both.
-        var next = Dice.Pick<LibraryRelease>(
-        [
-            _release, _release with { HasNotes = !_release.HasNotes },
-            _release with { Days = _rules.Max() + 1 }, _release with { Days = _rules.Max() + 1 },
-        ]);
+        var next = _release with
+        {
+            Days = Dice.Chance(0.5) ? _rules.Max() + 1 : _release.Days, HasNotes = Dice.Chance(0.5),
+        };
         var (name, deploy) = Dice.Pick<(string, Action<LibraryRelease>)>(
             [("stop", AfterStop), ("crash", AfterCrash), ("rolling", Roll), ("restore", Restore)]);
         Events.Add($"{name}, {(next.Days == _release.Days ? "same" : "new")} rule");
@@ -56,7 +60,8 @@ internal sealed class ReleaseHistory
     {
         using (var client = new LibraryClient(_library.Site))
         {
-            client.KeepLending(_recent.Add);
+            // Under load one server may miss the last commands, and only a canonical digest outvotes it.
+            if (next.Form == LibraryForm.Typed) client.KeepLending(_recent.Add);
             Center.WaitUpTo(0.1);
             _library.StopInOrder(_library.Machines);
         }
@@ -104,8 +109,6 @@ internal sealed class ReleaseHistory
     private void Restore(LibraryRelease next)
     {
         var hasOneRule = _rules.Count == 1;
-        if (!hasOneRule) next = next with { HasNotes = _release.HasNotes };
-
         var previous = _release;
         AwaitDigest();
         _library.LoseAllVolumes();
@@ -156,7 +159,8 @@ internal sealed class ReleaseHistory
             Assert.True(Center.Await(() => _recent.Count >= goal, seconds: 10), Describe("no loan is made"));
         }
 
-        Center.Wait(0.05);
+        // The check of results skips the commands that share a tenth of a second with a snapshot.
+        Center.Wait(0.15);
     }
 
     private void AwaitDigest()

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using RaftAkka.Digests;
 using RaftAkka.Protocol;
 using RaftAkka.Telemetry;
 using RaftAkka.Typed.Json;
@@ -31,7 +32,8 @@ namespace RaftAkka.Typed;
 /// <typeparam name="TCommand">The type of the commands, often an abstract record with one subtype for each.</typeparam>
 /// <typeparam name="TResult">The type of their results.</typeparam>
 public abstract class StateMachine<TState, TCommand, TResult>
-    : IStateMachine, ICommandValidator, IStateDigest, ILossAware, IHasTypeWarnings, IKnowsCommandType
+    : IStateMachine, ICommandValidator, IStateDigest, ILossAware, IHasTypeWarnings, IKnowsCommandType,
+    IHashesResults
     where TState : notnull
 {
     // The simulator creates thousands of machines. The value is the mistake of a class, or null.
@@ -41,6 +43,7 @@ public abstract class StateMachine<TState, TCommand, TResult>
     private readonly IStateMachineCodec _codec;
     private readonly IReadOnlyDictionary<string, QueryCall> _queries;
     private readonly TypeWarnings _warnings = new();
+    private readonly ResultHashes _results = new();
 
     /// <summary>Creates the state machine with its first state.</summary>
     /// <param name="initial">The state before the first command; the same on every server.</param>
@@ -81,6 +84,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
     string? IStateDigest.DigestFormat => field ??= _shape.Catalog.IsForeign ? null : ValueHash.FormatOf(_shape);
 
     TypeWarnings IHasTypeWarnings.TypeWarnings => _warnings;
+
+    ResultHashes IHashesResults.Results => _results;
 
     string IKnowsCommandType.CommandType { get; } = CommandTypeCheck.NameOf(typeof(TCommand));
 
@@ -124,7 +129,9 @@ public abstract class StateMachine<TState, TCommand, TResult>
         var result = Apply(Decode(body, command.Index), new CommandContext(command.Index, command.Time));
         try
         {
-            return Envelope.Wrap(_codec.EncodeCheckedReply(result, typeof(TResult), Strictness.Lenient));
+            var reply = _codec.EncodeCheckedReply(result, typeof(TResult), Strictness.Lenient);
+            _results.Add(command, result, typeof(TResult));
+            return Envelope.Wrap(reply);
         }
         catch (Exception e)
         {

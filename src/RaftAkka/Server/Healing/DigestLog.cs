@@ -4,37 +4,64 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Leadership;
 using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
 
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// The leader appends the confirmed digests of the application's state machine to the log, for the
-/// <c>ReplayCheck</c>. There they reach every server that could replay the commands, and the backups.
+/// The leader appends the confirmed digests of the application's state machine to the log, with the hashes of
+/// its results, for the <see cref="ReplayCheck"/>. There they reach every server that could replay the
+/// commands, and the backups.
 /// </summary>
-internal sealed class DigestLog(ServerContext server, ProposalQueue proposals)
+internal sealed class DigestLog(ServerContext server, ProposalQueue proposals, Applier applier)
 {
     // The bytes of a snapshot may differ for equal states, so they must never stop a server.
     private bool _isCanonical = true;
 
-    /// <summary>
-    /// Whether a single server should compute a digest, too. It never reads all keys of a state on disk for
-    /// that: a damaged table would stop it at each start, and no peer could repair it.
-    /// </summary>
-    public bool IsBehind =>
-        server.Parts.Features?.Value.Digest is not null && IsWanted(server.State.CommitIndex);
+    // A replay stops at the state of the latest digest, and must have passed the earlier digests by then.
+    private LogIndex _lastAdded;
+
+    /// <summary>Whether a single server should compute a digest, too.</summary>
+    public bool IsBehind => HashesStateAlone && IsWanted(server.State.CommitIndex);
+
+    // A single server never reads all keys of a state on disk for a digest: a damaged table would stop it at
+    // each start, and no peer could repair it.
+    private bool HashesStateAlone => _isCanonical && server.Parts.Features?.Value.Digest is not null;
 
     /// <summary>Call with the leader's own digest, if enough servers have the same.</summary>
-    public void OnConfirmed(LogIndex index, Digest digest)
+    public void OnConfirmed(LogIndex index, Digest digest, bool isAlone)
     {
         _isCanonical = digest.UnorderedHash.Length == 0;
-        if (!IsWanted(index)) return;
+        TryAdd(index, (isAlone ? HashesStateAlone : _isCanonical) ? digest : null);
+    }
 
-        var logged = new LoggedDigest(server.State.Log.IdAt(index), digest.Format, digest.Hash);
+    /// <summary>Logs only results, for a single voter that computes no digest of its state.</summary>
+    public bool TryAddResults() => !HashesStateAlone && TryAdd(applier.AppliedIndex, state: null);
+
+    private bool TryAdd(LogIndex index, Digest? state)
+    {
+        if (!IsWanted(index)) return false;
+
+        // The entry has to fit into a message.
+        List<ResultHash> results =
+        [
+            .. server.Parts.Features!.Value.Results.Through(index)
+                .TakeLast(server.Settings.AppendBytesMax / LoggedDigest.ResultBytes),
+        ];
+        var previous = server.State.LatestDigest?.Of.Index ?? LogIndex.Zero;
+        if (state is null && !results.Exists(hash => hash.Last > previous)) return false;
+
+        var logged = new LoggedDigest(
+            server.State.Log.IdAt(index), state?.Format ?? LoggedDigest.NoState,
+            state?.Hash ?? LoggedDigest.NoState, results);
+        _lastAdded = proposals.NextIndex;
         proposals.Add(new Proposal(ActorRefs.Nobody, Batch: 0, EntryKind.Digest, logged.Encode()));
+        return true;
     }
 
     // In an idle cluster, only the latest digest's own entry follows the state that it describes.
     private bool IsWanted(LogIndex index) =>
-        _isCanonical && server.Kinds.Own == StateKind.Application && index > server.State.Log.Base.Index
-        && (server.State.LatestDigest is not { } latest || index > latest.Of.Index.Next);
+        server.Kinds.Own == StateKind.Application && index > server.State.Log.Base.Index
+        && (server.State.LatestDigest is not { } latest || index > latest.Of.Index.Next)
+        && index >= _lastAdded;
 }

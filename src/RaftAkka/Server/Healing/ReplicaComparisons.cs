@@ -43,7 +43,12 @@ internal sealed class ReplicaComparisons(
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
-        if (_round is null && server.State.HasCommittedInTerm && IsDue()) Begin();
+        if (_round is null && server.State.HasCommittedInTerm)
+        {
+            if (IsDue()) Begin();
+            else if (IsDueAlone() && log.TryAddResults()) own.Schedule.OnComparison(server.Now);
+        }
+
         if (_round is not { } round) return;
 
         if (own.Digest is { } digest) round.Add(server.Id, digest);
@@ -71,6 +76,9 @@ internal sealed class ReplicaComparisons(
         return (hasPeer || log.IsBehind) && own.Schedule.IsDue(server.Now, isUrgent, _incomplete);
     }
 
+    private bool IsDueAlone() =>
+        own.Schedule.IsDue(server.Now, isUrgent: false, incomplete: 0) && !members.OtherVoters.Any();
+
     private void Begin()
     {
         var ask = new AskDigest(server.Header, ++_rounds, server.State.CommitIndex);
@@ -87,9 +95,8 @@ internal sealed class ReplicaComparisons(
         if (own.IsOutvoted)
             foreach (var follower in followers.All) installs.End(follower);
 
-        // A single server also gets here through 'verify', with a digest that its starts must not repeat.
-        if (vote.Confirms(server.Id) && (round.Digests.Count > 1 || log.IsBehind))
-            log.OnConfirmed(round.Ask.Index, round.Digests[server.Id]);
+        if (vote.Supports(server.Id))
+            log.OnConfirmed(round.Ask.Index, round.Digests[server.Id], isAlone: round.Digests.Count == 1);
 
         var isComplete = !round.Digests.Values.Any(digest => digest.IsTemporary);
         _incomplete = isComplete ? 0 : _incomplete + 1;

@@ -57,8 +57,9 @@ internal sealed class Leader : Role
         _transferPolicy = new TransferPolicy(
             server, members, _followers, context.Disk, context.Applier, _readiness, _transfer);
         var rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
+        var digests = new DigestLog(server, _proposals, context.Applier);
         var comparisons = new ReplicaComparisons(
-            server, members, _followers, context.Replica, _installs, new DigestLog(server, _proposals));
+            server, members, _followers, context.Replica, _installs, digests);
         RepairStream Stream(PeerProgress to) =>
             new(server, context.Applier, context.Snapshots, _proposals, to, _installs.OfferTo(to));
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);

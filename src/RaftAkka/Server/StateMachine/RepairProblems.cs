@@ -27,8 +27,9 @@ internal static class RepairProblems
         + $"{Meanwhile} It repairs itself. Look for the cause in its memory and in the state machine.";
 
     public static string ContradictsLog(ServerId server, LogIndex index, LogIndex latest) =>
-        $"{server} refuses its replay: the commands up to entry {index} now give another state than when "
-        + $"they were acknowledged. {Meanwhile} Its data is unchanged. If another server serves, this one "
+        $"{server} refuses its replay: the commands up to entry {index} now give another state or other "
+        + $"results than when they were acknowledged. {Meanwhile} Its data is unchanged. "
+        + "If another server serves, this one "
         + $"gets its state, at the latest with 'raftakka repair {server}'. Otherwise, if this release "
         + "changes what a command does, start the previous release, wait until it serves, stop it in order, "
         + "and upgrade again. If that refuses a restore, too, restore a time before the change. If the "

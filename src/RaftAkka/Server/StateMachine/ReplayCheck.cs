@@ -25,16 +25,18 @@ internal enum ReplayVerdict
 
 /// <summary>
 /// Compares a state that was computed from old entries with the digest that the log has of it. That finds a
-/// release which decides acknowledged commands differently, also if all servers run it.
+/// release which decides acknowledged commands differently, also if all servers run it. If the states cannot
+/// be compared, for example because their classes differ, the hashes of the results decide.
 /// </summary>
 /// <remarks>
-/// It checks only the latest digest that it knows, because each costs a pass over the state. Until that check
-/// ends, the state must reach neither a client nor a snapshot. The previous release then still finds the
-/// data as it has left it.
+/// It checks the state only at the latest digest that it knows, because that costs a pass over the state.
+/// Until that check ends, the state must reach neither a client nor a snapshot. The previous release then
+/// still finds the data as it has left it.
 /// </remarks>
 internal sealed class ReplayCheck(ServerContext server)
 {
     private LoggedDigest? _expected;
+    private LogIndex _after;
     private AskDigest? _asked;
     private bool _knowsEarlierDigests;
 
@@ -45,7 +47,7 @@ internal sealed class ReplayCheck(ServerContext server)
 
         Cancel();
         var latest = server.State.LatestDigest;
-        if (latest?.Of.Index > dispatched && IsInLog(latest)) _expected = latest;
+        if (latest?.Of.Index > dispatched && IsInLog(latest)) (_expected, _after) = (latest, dispatched);
     }
 
     /// <summary>The last of the committed entries that the machine may get now.</summary>
@@ -86,20 +88,18 @@ internal sealed class ReplayCheck(ServerContext server)
         if (!ReferenceEquals(computed.Ask, _asked)) return ReplayVerdict.None;
 
         var (digest, index) = (computed.Digest, computed.Ask.Index);
-        var isEqual = digest.Hash == _expected!.Hash;
+        var isEqual = digest.HasHash
+            ? digest.Hash == _expected!.Hash
+            : !server.Parts.Features!.Value.Results.Contradict(_expected!, _after);
         Cancel();
         if (isEqual || server.MachineHealth.Suspension is not null) return ReplayVerdict.Continue;
-        if (digest.HasHash && index.Value > server.Settings.AcceptReplayThrough)
-            return ReplayVerdict.Contradicted;
+        if (index.Value > server.Settings.AcceptReplayThrough) return ReplayVerdict.Contradicted;
 
-        var reason = digest.HasHash
-            ? "the state differs from the logged digest, which raft.healing.accept-replay-through permits"
-            : $"the state cannot be compared with the logged digest: {digest.Problem}";
         server.Events.Warn(
-            LogId.ReplayUnchecked,
-            $"it has applied the commands up to entry {index} from its log, and {reason}. If this release "
-            + "changes what a command does, results that clients have got may have changed.");
-        return digest.HasHash ? ReplayVerdict.Accepted : ReplayVerdict.Continue;
+            LogId.ReplayAccepted,
+            $"the commands up to entry {index} now give another state or other results than when they were "
+            + "acknowledged, which raft.healing.accept-replay-through permits.");
+        return ReplayVerdict.Accepted;
     }
 
     // Only disks that were reset lose a committed entry.

@@ -20,8 +20,9 @@ public sealed class VerifyRequestsTests
         _leader = new LeaderFixture(_sam);
         var (server, followers, own) = (_sam.Server, _leader.Followers, _leader.Keeper.Replica);
         var automatic = new AutomaticRepairs(server, _sam.Members, followers, own, StreamTo);
+        var digests = new DigestLog(server, _leader.Proposals, _leader.Applier);
         _comparisons = new ReplicaComparisons(
-            server, _sam.Members, followers, own, _leader.Installs, new DigestLog(server, _leader.Proposals));
+            server, _sam.Members, followers, own, _leader.Installs, digests);
         _requests = new VerifyRequests(server, followers, own, _comparisons, automatic, StreamTo);
         _leader.Hears(Ann);
         _leader.Hears(Bea);

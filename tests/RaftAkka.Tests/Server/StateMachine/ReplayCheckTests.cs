@@ -10,6 +10,8 @@ namespace RaftAkka.Tests.Server.StateMachine;
 /// <summary>Sam catches up with Ann, whose entry 4 is the digest of the state after entry 2.</summary>
 public sealed class ReplayCheckTests : ServerStory
 {
+    private const long LoggedResult = 7;
+
     private static readonly Digest Logged = new() { Format = new('a', 32), Hash = new('b', 32) };
     private static readonly Digest Other = Logged with { Hash = new('c', 32) };
 
@@ -19,6 +21,7 @@ public sealed class ReplayCheckTests : ServerStory
     public void An_equal_state_lets_the_replay_continue()
     {
         var check = ReachesDigest();
+        AddResult(Features!.Results, LoggedResult + 1);   // The state shows that this has had no effect.
 
         Machine.Says(new DigestComputed(check.Ask, Logged));
 
@@ -65,15 +68,15 @@ public sealed class ReplayCheckTests : ServerStory
         Assert.IsType(isAccepted ? typeof(CaptureSnapshot) : typeof(SuspendMachine), Machine.HearsAll()[0]);
     }
 
-    [Fact]
-    public void A_state_that_cannot_be_compared_is_named_and_serves()
+    [Theory, InlineData(LoggedResult, typeof(ApplyEntries)), InlineData(8, typeof(SuspendMachine))]
+    public void The_results_decide_if_the_states_cannot_be_compared(long result, Type next)
     {
         var check = ReachesDigest();
+        AddResult(Features!.Results, result);
 
-        DropsWithOneWarning(
-            "cannot be compared", () => Machine.Says(new DigestComputed(check.Ask, Digest.None("changed"))));
+        Machine.Says(new DigestComputed(check.Ask, Digest.None("it has another class")));
 
-        Assert.Equal(At(4), MachineApplies().Entries.Last.Index);
+        Assert.IsType(next, Assert.Single(Machine.HearsAll()));
     }
 
     [Fact]
@@ -101,8 +104,16 @@ public sealed class ReplayCheckTests : ServerStory
         Machine.Hears<CaptureDigest>();
     }
 
-    private static LogEntry DigestEntry() => LogEntry.Create(
-        Id(4, 5), EntryKind.Digest, new LoggedDigest(Id(2, 5), Logged.Format, Logged.Hash).Encode());
+    private static void AddResult(ResultHashes results, long result) =>
+        results.Add(new CommittedCommand { Index = At(2) }, result, typeof(long));
+
+    private static LogEntry DigestEntry()
+    {
+        var results = new ResultHashes();
+        AddResult(results, LoggedResult);
+        var digest = new LoggedDigest(Id(2, 5), Logged.Format, Logged.Hash, [.. results.Through(At(2))]);
+        return LogEntry.Create(Id(4, 5), EntryKind.Digest, digest.Encode());
+    }
 
     private CaptureDigest ReachesDigest()
     {
