@@ -4,8 +4,8 @@ namespace RaftAkka.Simulation.Releasing;
 
 /// <summary>
 /// Deploys random releases of the library, and checks two promises. A result that was acknowledged before
-/// an orderly stop or a digest stands, or all servers refuse by name. And they only refuse if the log has
-/// commands that another rule has decided.
+/// an orderly stop or a digest stands, or all servers refuse by name. And they only refuse a release
+/// that changes the rule after a crash or in a restore.
 /// </summary>
 internal sealed class ReleaseHistory
 {
@@ -16,9 +16,8 @@ internal sealed class ReleaseHistory
     private readonly Dictionary<string, int> _promised = [];
     private readonly Dictionary<string, int> _recent = [];
 
-    // The rules that have run since the only full backup.
-    private readonly HashSet<int> _rules = [];
     private LibraryRelease _release;
+    private int _daysMax = 1;
 
     public ReleaseHistory(ulong seed)
     {
@@ -48,7 +47,7 @@ internal sealed class ReleaseHistory
 
         var next = _release with
         {
-            Days = Dice.Chance(0.5) ? _rules.Max() + 1 : _release.Days, HasNotes = Dice.Chance(0.5),
+            Days = Dice.Chance(0.5) ? ++_daysMax : _release.Days, HasNotes = Dice.Chance(0.5),
         };
         var (name, deploy) = Dice.Pick<(string, Action<LibraryRelease>)>(
             [("stop", AfterStop), ("crash", AfterCrash), ("rolling", Roll), ("restore", Restore)]);
@@ -108,16 +107,11 @@ internal sealed class ReleaseHistory
 
     private void Restore(LibraryRelease next)
     {
-        var hasOneRule = _rules.Count == 1;
         var previous = _release;
         AwaitDigest();
         _library.LoseAllVolumes();
         Start(next);
-        if (!Serves(mayRefuse: _rules.Count > 1))
-        {
-            if (hasOneRule) Return(previous);
-            else Accept();
-        }
+        if (!Serves(mayRefuse: next.Days != previous.Days)) Return(previous);
 
         _library.AwaitBackup();
     }
@@ -146,7 +140,6 @@ internal sealed class ReleaseHistory
     private void Start(LibraryRelease release)
     {
         _release = release;
-        _rules.Add(release.Days);
         _library.StartAll(release);
     }
 

@@ -64,6 +64,17 @@ public sealed class BackupKeeperTests : BackupStory
         _fullBackups.Hears<TakeFullBackup>();
     }
 
+    [Theory, InlineData(3, 0), InlineData(4, 1)]
+    public void A_full_backup_is_due_if_the_latest_precedes_an_inherited_state(int needed, int taken)
+    {
+        State = State with { NeedsFullBackupOf = new LogIndex(needed) };
+        Sample.Full(3, second: 0);
+
+        BeginShipping(Sample.Piece(0, 5));
+
+        Assert.Equal(taken, _fullBackups.HearsAll().OfType<TakeFullBackup>().Count());
+    }
+
     [Fact]
     public void A_backup_with_a_time_in_the_future_does_not_put_off_the_next()
     {

@@ -31,6 +31,12 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
     /// <inheritdoc cref="State.RaftState.CommittedAsLeader"/>
     public EntryId CommittedAsLeader { get; init; }
 
+    /// <summary>
+    /// An entry that the latest full backup must include. Otherwise a restore could have to replay the
+    /// commands of two releases, and neither would reproduce the results of both.
+    /// </summary>
+    public LogIndex NeedsFullBackupOf { get; init; }
+
     /// <summary>The last entry of the log, whether it is committed or not.</summary>
     public EntryId Last { get; init; }
 

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using RaftAkka.Backups;
 using RaftAkka.Dispatch;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Snapshots;
 using RaftAkka.Targets;
@@ -96,7 +97,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     {
         var isListed = context.Attempt(BackupJob.Listing, () =>
         {
-            if (IsListingDue() || !_large.TryFollowNote()) List(state);
+            if (IsListingDue(state) || !_large.TryFollowNote()) List(state);
             context.Succeed(BackupJob.Listing);
         });
         if (isListed && IsFolder && context.NeedsOtherDisk) CheckDisk();
@@ -108,7 +109,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         ListAfter(pause < settings.BackupInterval ? pause : settings.BackupInterval);
     }
 
-    private bool IsListingDue()
+    private bool IsListingDue(CommitState state)
     {
         var now = Scheduler.MonotonicClock;
         if (!_large.DefersListing(now)) return true;
@@ -120,6 +121,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
             return true;
 
         var hasFullBackup = context.Health.Reach?.Full is { } full && full.History == shipping.History
+            && full.Last.Index >= state.NeedsFullBackupOf
             && Scheduler.Now - full.Time < context.Settings.BackupInterval;
         return (_attempts.HasFailed || !hasFullBackup) && _attempts.MayBegin(now);
     }
@@ -138,7 +140,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         context.Health.OnListed(catalogue, state.Founding, listing.Count);
         context.Health.OnJudged(isShutOut: _succession.IsShutOut(catalogue, state));
         _large.OnListed(Scheduler.MonotonicClock);
-        if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping);
+        if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping, state);
     }
 
     // The next full backup ends the problem in the status within seconds, but the earlier times stay lost.
@@ -149,7 +151,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         context.Settings.Server, context.Target.Location, BackupCatalogue.Text(reached.Time),
         catalogue.DescribeRanges());
 
-    private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping)
+    private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping, CommitState state)
     {
         // A full target takes no first piece before it is pruned.
         var precedesOwn = !_hasShipped && (catalogue.Head?.Id.Number ?? 0) < shipping.History.Number
@@ -157,7 +159,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         if (catalogue is { Ambiguity: null, Head: { Contradiction: null, Runs: [.., var run] } head }
             && head.Id == shipping.History && run.Last.Term <= shipping.Term)
         {
-            RequestFullBackup(head, run);
+            RequestFullBackup(head, run, state.NeedsFullBackupOf);
         }
         else if (!precedesOwn)
         {
@@ -176,7 +178,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         if (hasStep) _checkTimer = Scheduler.TellAfter(CheckPause, Self, new CheckDue());
     }
 
-    private void RequestFullBackup(BackupHistory head, LogRun run)
+    private void RequestFullBackup(BackupHistory head, LogRun run, LogIndex needed)
     {
         if (!_hasShipped || _attempts.IsRunning) return;
         if (orders.HasWaiting)
@@ -192,7 +194,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         var check =
             run.FullBackups is [.., var last] && !head.IsVerified(last) ? new VerifyFullBackup(last) : null;
         if (check is not null && !_attempts.WasLast(check)) _attempts.Begin(check);
-        else if (IsFullBackupDue(head, run)) _attempts.Begin(new TakeFullBackup(head.Id));
+        else if (IsFullBackupDue(head, run, needed)) _attempts.Begin(new TakeFullBackup(head.Id));
         else ForgetFailures();
     }
 
@@ -204,11 +206,11 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
     }
 
     // A backup with a time in the future must not put off the next one.
-    private bool IsFullBackupDue(BackupHistory head, LogRun run)
+    private bool IsFullBackupDue(BackupHistory head, LogRun run, LogIndex needed)
     {
         var now = Scheduler.Now;
         var latest = now + BackupLog.ClockErrorMax;
-        return !run.FullBackups.Any(full => head.IsVerified(full)
+        return !run.FullBackups.Any(full => head.IsVerified(full) && full.Last.Index >= needed
             && now - context.Settings.BackupInterval < full.Time && full.Time <= latest);
     }
 

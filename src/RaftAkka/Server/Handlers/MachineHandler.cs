@@ -50,6 +50,7 @@ internal sealed class MachineHandler(RoleContext context) : IMessageHandler
                 context.Replica.OnContradicted(computed.Ask.Index);
                 return;
             case ReplayVerdict.Accepted:
+                context.Server.State.InheritedThrough = computed.Ask.Index;
                 context.Snapshots.TakeSoon();   // Then the setting can go.
                 break;
             case ReplayVerdict.Continue:

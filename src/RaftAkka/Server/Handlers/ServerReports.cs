@@ -73,6 +73,7 @@ internal static class ServerReports
             IsDisplaced = context.Members.IsDisplaced,
             Replaceable = context.Snapshots.Replaceable,
             CommittedAsLeader = state.CommittedAsLeader,
+            NeedsFullBackupOf = server.Kinds.Own == StateKind.Application ? state.InheritedThrough : default,
             Last = state.Log.Last,
             Clock = server.CalendarTime,
             KnowsLeader = server.View.Current.Leader is not null,

@@ -48,6 +48,12 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>The last digest that was appended to the log; null if none is known.</summary>
     public LoggedDigest? LatestDigest { get; private set; }
 
+    /// <summary>
+    /// The last entry of the latest snapshot that this process has loaded, or of a changed replay that it has
+    /// accepted. Another release may have decided the commands up to it, by other rules.
+    /// </summary>
+    public LogIndex InheritedThrough { get; set; }
+
     /// <summary>Null unless the data began with a restore from a backup target.</summary>
     public RestoreNote? Restored { get; set; }
 

@@ -356,6 +356,7 @@ internal sealed class SnapshotKeeper(
             members.ResumeFrom(snapshot);
         }
 
+        server.State.InheritedThrough = last;
         _policy.StartFrom(last);
         _restoring++;
         server.Parts.Machine.Tell(new RestoreSnapshot(snapshot));
