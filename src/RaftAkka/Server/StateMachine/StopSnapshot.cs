@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
@@ -48,8 +49,7 @@ internal sealed class StopSnapshot(
 
     // Only their leader knows that it has not acknowledged the last entries.
     private string? Doubt =>
-        server.State.Log.Last is var last && Saved < last.Index
-        && server.State.CommittedAsLeader.Term != last.Term
+        server.State.CommittedAsLeader.Term != server.State.Log.Last.Term && MayHaveUnsavedCommands()
             ? "no leader has told it whether its last entries are committed"
             : null;
 
@@ -80,6 +80,18 @@ internal sealed class StopSnapshot(
     {
         _timer?.Cancel();
         if (_waiting.Count > 0) End("the stop has not waited for the snapshot");
+    }
+
+    // Entries that are only on the disk count as commands.
+    private bool MayHaveUnsavedCommands()
+    {
+        var log = server.State.Log;
+        for (var index = Saved.Next; index <= log.Last.Index; index = index.Next)
+            if (log.TryRead(index, index, bytesMax: 0)?[0].Kind
+                is null or EntryKind.Commands or EntryKind.LeaderCommand)
+                return true;
+
+        return false;
     }
 
     private string? Failure() =>

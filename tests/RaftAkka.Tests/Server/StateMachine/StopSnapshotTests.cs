@@ -1,3 +1,4 @@
+using Akka.Event;
 using RaftAkka.KeyValue;
 using RaftAkka.Machine;
 using RaftAkka.Server.Messages;
@@ -42,11 +43,33 @@ public sealed class StopSnapshotTests : ServerStory
     [Fact]
     public void A_server_without_a_leader_names_the_entries_that_it_cannot_save()
     {
-        FollowsFrom(Snapshot(2, 5), term: 5, @base: Id(2, 5), log: [5]);
+        FollowsFrom(Snapshot(2, 5), term: 5, @base: Id(2, 5), log: [5], cached: 0);
 
         DropsWithOneWarning("no leader has told it", () => Clem.Says(new SaveState()));
 
         Clem.Hears<ReadyToStop>();
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Last_entries_are_only_a_reason_to_warn_if_one_is_a_command(bool hasCommand)
+    {
+        FollowsFrom(Snapshot(2, 5), term: 5, @base: Id(2, 5), log: []);
+        LogEntry[] tail =
+        [
+            LogEntry.Create(Id(3, 5), EntryKind.NoOp, []),
+            hasCommand ? Entry(4, 5, "put") : LogEntry.Create(Id(4, 5), EntryKind.NoOp, []),
+            LogEntry.Create(Id(5, 5), EntryKind.Digest, []),
+        ];
+        Ann.Appends(term: 5, Id(2, 5), LogSlice.Of(tail), commit: 2);
+        Disk.CatchesUp();
+        var warnings = CreateTestProbe();
+        Sys.EventStream.Subscribe(warnings.Ref, typeof(Warning));
+
+        Clem.Says(new SaveState());
+        ForBeats(25, () => { });
+
+        Clem.Hears<ReadyToStop>();
+        Assert.Equal(hasCommand, warnings.ReceiveOne(TimeSpan.Zero) is not null);
     }
 
     [Fact]
