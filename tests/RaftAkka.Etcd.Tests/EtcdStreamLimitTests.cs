@@ -69,11 +69,19 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         // Kestrel ends a connection that exceeds its window.
         await SendUnreadAsync(streams: 16);
 
-        var put = Request("/v3/kv/put", largeHeaders: 0, end: 0);
-        await SendAsync([.. put, .. Frame(Data, EndStream, [.. """{"key":"Yg=="}"""u8])]);
-        await ReceiveAsync(Headers);
+        await RequirePutAsync();
+    }
 
-        Assert.Equal(1, await _cluster.Connect().CountAsync("b"));
+    // A request also counts as 160 KiB while it waits in the pool's queue, so 205 would be too many there.
+    [Fact]
+    public async Task A_burst_of_requests_keeps_its_connection()
+    {
+        await ConnectAsync(window: 1 << 20);
+
+        var burst = Enumerable.Range(0, 900).Select(_ => Request("/v3/kv/range", largeHeaders: 0, end: 0));
+        await SendAsync([.. burst.SelectMany(request => request)]);
+
+        await RequirePutAsync();
     }
 
     [Fact]
@@ -163,6 +171,15 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
             await SendAsync(Request("/v3/watch", largeHeaders: 0, end: 0));
             for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, watchers));
         }
+    }
+
+    private async Task RequirePutAsync()
+    {
+        var put = Request("/v3/kv/put", largeHeaders: 0, end: 0);
+        await SendAsync([.. put, .. Frame(Data, EndStream, [.. """{"key":"Yg=="}"""u8])]);
+        await ReceiveAsync(Headers);
+
+        Assert.Equal(1, await _cluster.Connect().CountAsync("b"));
     }
 
     private async Task PingAsync()

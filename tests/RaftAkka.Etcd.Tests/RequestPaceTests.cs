@@ -17,8 +17,8 @@ public sealed class RequestPaceTests
     [Fact]
     public async Task A_burst_waits_until_the_pool_has_reached_its_first_requests()
     {
-        var pool = new BusyPool();
-        var reader = new RequestPace(pool)
+        var queued = new ConcurrentQueue<Action>();
+        var reader = new RequestPace(queued.Enqueue)
             .Apply(PipeReader.Create(new(Burst)), () => { }, () => Task.CompletedTask);
 
         var first = await reader.ReadAsync();
@@ -27,7 +27,7 @@ public sealed class RequestPaceTests
         var next = reader.ReadAsync().AsTask();
         Assert.False(next.IsCompleted);
 
-        pool.Queued.First()();
+        queued.First()();
 
         var passed = (await next.WaitAsync(Patience.Limit)).Buffer.Length;
         Assert.InRange(passed / Request.Length, 1, 32);
@@ -36,7 +36,7 @@ public sealed class RequestPaceTests
     [Fact]
     public async Task Further_requests_wait_until_Kestrel_has_taken_the_earlier_ones()
     {
-        var reader = new RequestPace(PipeScheduler.Inline)
+        var reader = new RequestPace(work => work())
             .Apply(PipeReader.Create(new(Burst)), () => { }, () => Task.CompletedTask);
 
         var first = (await reader.ReadAsync()).Buffer;
@@ -61,7 +61,7 @@ public sealed class RequestPaceTests
 
         sent.Add(0);   // The input ends within a frame.
         var (pipe, counted) = (new Pipe(), 0);
-        var reader = new RequestPace(PipeScheduler.ThreadPool)
+        var reader = new RequestPace(RequestPace.QueueGlobally)
             .Apply(pipe.Reader, () => counted++, () => Task.CompletedTask);
         var received = new List<byte>();
         var reading = ReadAsync();
@@ -88,13 +88,5 @@ public sealed class RequestPaceTests
                 reader.AdvanceTo(taken.End);
             }
         }
-    }
-
-    private sealed class BusyPool : PipeScheduler
-    {
-        public ConcurrentQueue<Action> Queued { get; } = new();
-
-        public override void Schedule(Action<object?> action, object? state) =>
-            Queued.Enqueue(() => action(state));
     }
 }

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
@@ -38,7 +37,7 @@ internal sealed class EtcdConnections(
     // short for a busy machine or a lossy link, and includes the waits of RequestPace.
     private static readonly MinDataRate RequestRateMin = new(bytesPerSecond: 240, TimeSpan.FromSeconds(30));
 
-    private readonly RequestPace _pace = new(PipeScheduler.ThreadPool);
+    private readonly RequestPace _pace = new(RequestPace.QueueGlobally);
     private readonly ConnectionBuffers _buffers =
         new(() => memory.Max, (connection, reason) => WarnOfClosed(warnings, connection, reason));
 

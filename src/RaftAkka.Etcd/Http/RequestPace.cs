@@ -8,8 +8,8 @@ namespace RaftAkka.Etcd.Http;
 /// Lets Kestrel read requests of HTTP/2 only as fast as the thread pool begins them. By itself, it builds a
 /// stream for every request that has arrived, and a burst fills the heap before a budget sees any of it.
 /// </summary>
-/// <param name="pool">Queues work behind Kestrel's requests.</param>
-internal sealed class RequestPace(PipeScheduler pool)
+/// <param name="queue">Queues work behind Kestrel's requests.</param>
+internal sealed class RequestPace(Action<Action> queue)
 {
     private const int QueuedMax = 64;
     private const int ReturnedAtOnce = QueuedMax / 2;
@@ -17,6 +17,13 @@ internal sealed class RequestPace(PipeScheduler pool)
     private long _taken;
 
     private SemaphoreSlim Places { get; } = new(QueuedMax);
+
+    /// <summary>
+    /// Kestrel puts its requests into the pool's global queue. <see cref="PipeScheduler.ThreadPool"/> and
+    /// tasks use the thread's local queue, whose work overtakes them.
+    /// </summary>
+    public static void QueueGlobally(Action work) =>
+        ThreadPool.UnsafeQueueUserWorkItem(static run => run(), work, preferLocal: false);
 
     /// <summary>The input of a connection, from the preface on.</summary>
     public PipeReader Apply(PipeReader input, Action onHeaders, Func<Task> beforeReset) =>
@@ -27,7 +34,7 @@ internal sealed class RequestPace(PipeScheduler pool)
     private void OnTaken()
     {
         if (Interlocked.Increment(ref _taken) % ReturnedAtOnce == 0)
-            pool.Schedule(places => ((SemaphoreSlim)places!).Release(ReturnedAtOnce), Places);
+            queue(() => Places.Release(ReturnedAtOnce));
     }
 
     private sealed class Reader(PipeReader input, RequestPace pace, Action onHeaders, Func<Task> beforeReset)
