@@ -17,14 +17,16 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     private const int Requests = 3000;
 
     private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
-    private readonly TcpClient _client = new() { NoDelay = true };
-    private int _stream = -1;
+    private readonly List<TcpClient> _clients = [];
+    private int _stream;
+
+    private NetworkStream Connection => _clients[^1].GetStream();
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose() => _clients.ForEach(client => client.Dispose());
 
     [Fact]
     public async Task Requests_that_Kestrel_refuses_cost_their_connection()
@@ -69,6 +71,27 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         // Kestrel ends a connection that exceeds its window.
         await SendUnreadAsync(streams: 16);
 
+        await RequirePutAsync();
+    }
+
+    [Fact]
+    public async Task Unread_requests_beyond_the_memory_of_all_connections_cost_the_largest()
+    {
+        await SendUnreadAsync(streams: 110);
+        var largestEnd = Task.WhenAny(Connection.CopyToAsync(Stream.Null));   // A close or a reset.
+        await SendUnreadAsync(streams: 80);
+
+        // With a full budget, the endpoint refuses each stream of the third. That does not make it a guest.
+        using var watch = _cluster.Connect().Watch();
+        while (!(await watch.CreateAsync(new string('k', 400))).Canceled) continue;
+        await ConnectAsync(window: 0);
+        for (var sent = 0; sent < Requests && !largestEnd.IsCompleted; sent++)
+        {
+            await SendAsync(Request("/v3/watch", largeHeaders: 0, EndStream));
+            await ReceiveAsync(Headers);
+        }
+
+        await largestEnd.WaitAsync(Patience.Limit);
         await RequirePutAsync();
     }
 
@@ -154,22 +177,26 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
 
     private async Task ConnectAsync(int window)
     {
-        await _client.ConnectAsync(IPEndPoint.Parse(_cluster.AddressOf(0)));
+        _clients.Add(new() { NoDelay = true });
+        _stream = -1;
+        await _clients[^1].ConnectAsync(IPEndPoint.Parse(_cluster.AddressOf(0)));
         await SendAsync(
             [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, [0, 4, .. Number(window)])]);
         await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
     }
 
     // Each stream nearly fills its own window, and the endpoint reads no more of it until it can answer.
+    // The watchers are invalid, because valid ones would fill the budget, and a refused stream holds nothing.
     private async Task SendUnreadAsync(int streams)
     {
-        var watcher = """{"create_request":{"key":"YQ=="}}""";
-        var watchers = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(watcher, 490)));
+        var watcher = """{"create_request":{"start_revision":-1}}""";
+        var watchers = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(watcher, 400)));
         await ConnectAsync(window: 0);
         for (var stream = 0; stream < streams; stream++)
         {
             await SendAsync(Request("/v3/watch", largeHeaders: 0, end: 0));
             for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, watchers));
+            await ReceiveAsync(Headers);
         }
     }
 
@@ -188,8 +215,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         await ReceiveAsync(Ping, stream: 0);
     }
 
-    private Task SendAsync(byte[] bytes) =>
-        _client.GetStream().WriteAsync(bytes).AsTask().WaitAsync(Patience.Limit);
+    private Task SendAsync(byte[] bytes) => Connection.WriteAsync(bytes).AsTask().WaitAsync(Patience.Limit);
 
     private async Task ReceiveAsync(byte type, int? stream = null)
     {
@@ -209,7 +235,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     private async Task<byte[]> ReadAsync(int count)
     {
         var bytes = new byte[count];
-        await _client.GetStream().ReadExactlyAsync(bytes).AsTask().WaitAsync(Patience.Limit);
+        await Connection.ReadExactlyAsync(bytes).AsTask().WaitAsync(Patience.Limit);
         return bytes;
     }
 }

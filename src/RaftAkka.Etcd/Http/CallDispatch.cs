@@ -114,6 +114,11 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             ? StatusCode.Cancelled
             : StatusCode.OK);
 
+    private static void TrustUnlessGuest(HttpContext context, EndpointCaller caller)
+    {
+        if (!caller.IsGuest) context.Features.GetRequiredFeature<ConnectionMemory>().IsTrusted = true;
+    }
+
     private MemoryBudget BudgetOf(EtcdRoute route) =>
         route.Renews ? backend.Renewals : route.IsLasting ? backend.OpenStreams : backend.Memory;
 
@@ -145,10 +150,12 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         method.Metrics.Started.Add();
         try
         {
+            // Also if the budget refuses the call. But until the endpoint is open, it may not know the users.
+            if (backend.Opened.IsCompletedSuccessfully) TrustUnlessGuest(context, caller);
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + headBytes);
             if (needsRole) await EtcdRoutes.AdmitAsync(route, call);
             if (!caller.IsGuest) call.MoveTo(BudgetOf(route));
-            if (!caller.IsGuest) context.Features.GetRequiredFeature<ConnectionMemory>().IsTrusted = true;
+            TrustUnlessGuest(context, caller);
 
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
