@@ -1,5 +1,4 @@
 using Akka.Actor;
-using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.AkkaInternals;
 
 namespace RaftAkka.Persistence.Entities;
@@ -24,8 +23,8 @@ internal sealed class EntityCalls(LocalCell cell)
     private int _open;
     private int _openSelfErases;
 
-    /// <summary>The actor whose handler this thread runs, or whose call that code has awaited.</summary>
-    public static IActorRef? Caller => CurrentActor.Self ?? Continued.Value;
+    /// <summary>The entity whose earlier call the running code has awaited.</summary>
+    public static IActorRef? EarlierCaller => Continued.Value;
 
     /// <param name="call">Reports each failure in its task.</param>
     /// <param name="isSelfErase">Whether it erases the entity's own id.</param>

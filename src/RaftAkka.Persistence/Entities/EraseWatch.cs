@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.AkkaInternals;
 using RaftAkka.Persistence.AkkaInternals;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
@@ -54,8 +55,13 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     /// <summary>Runs an erase or a purge, among the <see cref="EntityCalls"/> if an entity calls.</summary>
     /// <param name="erasedId">Null for a purge.</param>
     /// <param name="call">Reports each failure in its task.</param>
-    public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call) =>
-        Find(EntityCalls.Caller) is { } entity ? entity.Calls.RunAsync(call, entity.Id == erasedId) : call();
+    public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call)
+    {
+        // An entity's code may continue on a thread whose current actor is another. For example, Akka's
+        // TestKit leaves its test actors on threads of the pool.
+        var entity = Find(CurrentActor.Self) ?? Find(EntityCalls.EarlierCaller);
+        return entity is null ? call() : entity.Calls.RunAsync(call, entity.Id == erasedId);
+    }
 
     /// <summary>Does <see cref="RestartAsync"/> on all nodes that answer.</summary>
     public Task RestartEverywhereAsync(string id, CancellationToken token) => Task.WhenAll(

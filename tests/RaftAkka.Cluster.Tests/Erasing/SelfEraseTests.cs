@@ -23,6 +23,7 @@ public sealed class SelfEraseTests(ShardingSystem node) : IClassFixture<Sharding
     [InlineData("plain", "to an async handler")]
     [InlineData("plain", "WhenAll")]
     [InlineData("plain", "with others and a purge")]
+    [InlineData("plain", "continuing on a thread of the TestKit")]
     [InlineData("plain", "throwing afterwards")]
     [InlineData("plain", "piped to the caller")]
     [InlineData("supervised", "Become")]

@@ -74,6 +74,7 @@ internal sealed class ForgetfulActor : ReceivePersistentActor
         var task = way switch
         {
             "with others and a purge" => EraseAndPurgeAsync(),
+            "continuing on a thread of the TestKit" => EraseOnThreadOfAsync(Sender),
             "WhenAll" => Task.WhenAll(_journal.EraseAsync(PersistenceId), _journal.EraseAsync("another")),
             _ => _journal.EraseAsync(PersistenceId, cancellationToken: new(canceled: way == "canceled")),
         };
@@ -85,6 +86,16 @@ internal sealed class ForgetfulActor : ReceivePersistentActor
         await _journal.EraseAsync("another");
         await _journal.EraseAsync(PersistenceId);
         await _journal.PurgeAsync();
+    }
+
+    // Akka's TestKit makes its test actor the current one of a pool's thread, and never undoes that.
+    private async Task EraseOnThreadOfAsync(IActorRef testActor)
+    {
+        await _journal.EraseAsync("another");
+        var erase = Task.CompletedTask;
+        ((ActorCell)((ActorRefWithCell)testActor).Underlying)
+            .UseThreadContext(() => erase = _journal.EraseAsync(PersistenceId));
+        await erase;
     }
 
     private void Erasing()
