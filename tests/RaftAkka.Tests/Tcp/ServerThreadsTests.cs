@@ -47,19 +47,21 @@ public sealed class ServerThreadsTests()
         }
     }
 
-    [Fact]
-    public async Task An_actor_of_a_server_handles_a_timer_on_a_standby_thread()
+    // A timer's action may wait for an actor, so it must not run that actor.
+    [Theory, InlineData("message", "raft-timers"), InlineData("action", "raft-standby")]
+    public async Task An_actor_of_a_server_handles_a_timer_without_the_pool(string timer, string thread)
     {
         StartServer();
         var system = _server!.Host.System;
         var actor = system.ActorOf(
             Props.Create(() => new ThreadReporter(TestActor)).WithDispatcher(CallerRunsDispatcher.Name));
 
-        await Testing.Within.Eventually("a tick runs on a standby thread", TickAsync, IsStandby);
+        await Testing.Within.Eventually($"a tick runs on {thread}", TickAsync, seen => seen == thread);
 
         async Task<string> TickAsync()
         {
-            system.Scheduler.TellAfter(TimeSpan.Zero, actor, "tick");
+            if (timer == "message") system.Scheduler.TellAfter(TimeSpan.Zero, actor, "tick");
+            else system.Scheduler.RunAfter(TimeSpan.Zero, () => actor.Tell("tick"));
             return await ExpectMsgAsync<string>(Patience.Limit);
         }
     }
@@ -70,8 +72,6 @@ public sealed class ServerThreadsTests()
         _files.Dispose();
         base.AfterAll();
     }
-
-    private static bool IsStandby(string thread) => thread == StandbyThreads.Shared.Name;
 
     private void StartServer(string tls = "")
     {
