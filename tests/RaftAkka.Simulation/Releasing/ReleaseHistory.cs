@@ -47,7 +47,8 @@ internal sealed class ReleaseHistory
 
         var next = _release with
         {
-            Days = Dice.Chance(0.5) ? ++_daysMax : _release.Days, HasNotes = Dice.Chance(0.5),
+            Days = Dice.Chance(0.5) ? ++_daysMax : _release.Days,
+            HasNotes = Dice.Chance(0.5),
         };
         var (name, deploy) = Dice.Pick<(string, Action<LibraryRelease>)>(
             [("stop", AfterStop), ("crash", AfterCrash), ("rolling", Roll), ("restore", Restore)]);
