@@ -21,8 +21,9 @@ public sealed class KeptLease : IAsyncDisposable
     private readonly Action<KeptLease> _ended;
     private readonly ITimer _deadline;
 
-    // Not disposed: it has no timer, and callers use its token after the end.
+    // Not disposed: they have no timer, and callers use their tokens after the end.
     private readonly CancellationTokenSource _lost = new();
+    private readonly CancellationTokenSource _lapsed = new();
     private long _renewalSent;
     private bool _hasEnded;
     private bool _hadLapsed;
@@ -69,6 +70,9 @@ public sealed class KeptLease : IAsyncDisposable
             lock (_lock) return _hasEnded ? _hadLapsed : !IsHeld;
         }
     }
+
+    /// <summary>Canceled after <see cref="Lost"/>, but only if the lease <see cref="HasLapsed"/>.</summary>
+    internal CancellationToken Lapsed => _lapsed.Token;
 
     /// <summary>The time since the last confirmed renewal was sent.</summary>
     internal TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _renewalSent));
@@ -141,9 +145,15 @@ public sealed class KeptLease : IAsyncDisposable
         }
 
         _ended(this);
+        Cancel(_lost);
+        if (HasLapsed) Cancel(_lapsed);
+    }
+
+    private static void Cancel(CancellationTokenSource source)
+    {
         try
         {
-            _lost.Cancel();
+            source.Cancel();
         }
         catch (AggregateException)
         {

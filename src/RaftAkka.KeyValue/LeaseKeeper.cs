@@ -139,15 +139,17 @@ public sealed class LeaseKeeper : IAsyncDisposable
 
     private async Task RenewAsync(KeptLease[] leases, TimeSpan shortest)
     {
+        // The client resends a renewal until it ends. If it did so after a lease's deadline, the store would
+        // keep a lease that nobody holds, and its next holder would wait for it to expire.
+        using var lapse =
+            CancellationTokenSource.CreateLinkedTokenSource(Array.ConvertAll(leases, lease => lease.Lapsed));
         try
         {
             var ids = Array.ConvertAll(leases, lease => lease.Id);
             var sent = _time.GetTimestamp();
-
-            // The client resends a renewal until its time limit. If it did so after a lease's deadline, the
-            // store would keep a lease that nobody holds, and its next holder would wait for it to expire.
-            var timeout = LeaseTimes.RenewalTimeout(leases.Min(lease => lease.Remaining));
-            var missing = (await _store.RenewLeasesAsync(ids, timeout).ConfigureAwait(false)).ToHashSet();
+            var timeout = LeaseTimes.RenewalTimeout(shortest);
+            var missing =
+                (await _store.RenewLeasesAsync(ids, timeout, lapse.Token).ConfigureAwait(false)).ToHashSet();
             foreach (var lease in leases.Where(lease => !missing.Contains(lease.Id))) lease.OnRenewed(sent);
 
             // Last, because this runs the application's callbacks.
@@ -156,7 +158,8 @@ public sealed class LeaseKeeper : IAsyncDisposable
         catch (Exception e)
         {
             // No failure ends a lease early: the store keeps it until the deadline in any case.
-            foreach (var lease in leases) lease.LastFailure = e;
+            if (!lapse.IsCancellationRequested)
+                foreach (var lease in leases) lease.LastFailure = e;
             RenewWithin(LeaseTimes.RetryDelay(shortest));
         }
     }

@@ -7,9 +7,7 @@ internal static class LeaseTimes
 
     public static TimeSpan RetryDelay(TimeSpan timeToLive) => Min(timeToLive / 20, TimeSpan.FromSeconds(5));
 
-    /// <param name="remaining">The time until the earliest local deadline of the renewal's leases.</param>
-    public static TimeSpan RenewalTimeout(TimeSpan remaining) =>
-        Min(ForTimer(remaining), TimeSpan.FromMinutes(1));
+    public static TimeSpan RenewalTimeout(TimeSpan timeToLive) => Min(timeToLive, TimeSpan.FromMinutes(1));
 
     public static TimeSpan RevokeTimeout(TimeSpan timeToLive) => Min(timeToLive, TimeSpan.FromSeconds(5));
 

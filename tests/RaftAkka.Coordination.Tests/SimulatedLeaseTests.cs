@@ -1,10 +1,12 @@
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Event;
+using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Coordination.Tests.Contract;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Recipes;
+using RaftAkka.Protocol;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Users;
@@ -41,6 +43,19 @@ public sealed class SimulatedLeaseTests
 
         Assert.True(await LeaseOf(bob, "older").Acquire());
         Assert.True(kept.CheckLease());
+    });
+
+    // Each renewal is confirmed only after the deadline that was valid when it was sent.
+    [Fact]
+    public Task A_lease_lasts_if_answers_take_two_fifths_of_its_time() => RunAsync(async (ann, _, clock) =>
+    {
+        var link = new SlowAnswers((IRaftClient)ann, clock, TimeSpan.FromSeconds(4));
+        await using var keeper = new LeaseKeeper(new KeyValueClient(link), clock);
+        var lease = await keeper.GrantAsync(TimeSpan.FromSeconds(10));
+
+        await PassAsync(clock, seconds: 35);
+
+        Assert.True(lease.IsHeld);
     });
 
     [Fact]
@@ -157,5 +172,24 @@ public sealed class SimulatedLeaseTests
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
             time.CreateTimer(callback, state, dueTime, period);
+    }
+
+    private sealed class SlowAnswers(IRaftClient client, TimeProvider clock, TimeSpan delay) : IRaftClient
+    {
+        public async Task<ReadOnlyMemory<byte>> ExecuteAsync(
+            ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
+        {
+            var result = await client.ExecuteAsync(command, timeout, cancellationToken);
+            await PassAsync(clock, (timeout < delay ? timeout.Value : delay).TotalSeconds);
+            return timeout < delay ? throw new TimeoutException() : result;
+        }
+
+        public Task<ReadOnlyMemory<byte>> QueryAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout,
+            CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public Task<ReadOnlyMemory<byte>> LongPollAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
     }
 }
