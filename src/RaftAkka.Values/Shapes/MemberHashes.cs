@@ -42,7 +42,7 @@ internal static class MemberHashes
 
             (path, mayBeInCycle) = (Mix(key, subtype), mayBeInCycle || shape.IsRecursive);
             foreach (var member in shape.Members)
-                if (!member.IsCache)
+                if (!member.IsCache && !member.IsAmbient)
                     Add(
                         member.GetFilled(present), member.Shape, Mix(path, Text(member.StoredName)),
                         depth + 1, mayBeInCycle);
@@ -60,7 +60,8 @@ internal static class MemberHashes
     }
 
     private static string KindOf(Shape declared) =>
-        declared.Kind != ShapeKind.Composite ? declared.Type.Name
+        declared.Kind != ShapeKind.Composite
+            ? Nullable.GetUnderlyingType(declared.Type) is { } inner ? $"{inner.Name}?" : declared.Type.Name
         : declared.Container is not null ? "[]"
         : declared.Type.IsAbstract ? "?"
         : "";

@@ -35,6 +35,8 @@ public sealed class ResultHashesTests
         Assert.False(Differ(new WiderLoan(14, new Fee(1), new Fee(5)), new Loan(14, new Fee(1))));
         Assert.False(Differ(14, new Loan(14, new Fee(1))));
         Assert.False(Differ(14, "14"));
+        Assert.False(Differ<int?, decimal?>(14, 14m));
+        Assert.False(Differ(new Receipt(), new Receipt()));
         Assert.False(Differ(Stock.Lent, WiderStock.Lent));
         Assert.False(Differ<Granted, Outcome>(new Granted(), new Granted()));
         Assert.False(Differ<int[], ImmutableHashSet<int>>([2, 1], [1, 2]));
@@ -167,6 +169,11 @@ public sealed class ResultHashesTests
     private sealed record Loan(int Days, Fee? Fee);
 
     private sealed record WiderLoan(int Days, Fee Fee, Fee Deposit);
+
+    private sealed class Receipt
+    {
+        public Guid Id { get; init; } = Guid.NewGuid();
+    }
 
     private sealed class Node
     {

@@ -127,11 +127,10 @@ public abstract class StateMachine<TState, TCommand, TResult>
         if (!Envelope.TryUnwrap(command.Body.Span, out var body)) return Envelope.Refusal;
 
         var result = Apply(Decode(body, command.Index), new CommandContext(command.Index, command.Time));
+        _results.Add(command, result, typeof(TResult));
         try
         {
-            var reply = _codec.EncodeCheckedReply(result, typeof(TResult), Strictness.Lenient);
-            _results.Add(command, result, typeof(TResult));
-            return Envelope.Wrap(reply);
+            return Envelope.Wrap(_codec.EncodeCheckedReply(result, typeof(TResult), Strictness.Lenient));
         }
         catch (Exception e)
         {
