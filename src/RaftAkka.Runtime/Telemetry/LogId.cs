@@ -110,7 +110,7 @@ internal enum LogId
     RepairStarted = 724, // The leader sends a snapshot to a server whose state is lost or outvoted.
     StateNotSaved = 725, // The server stops without a snapshot of the application's state machine.
     ReplayRefused = 726, // A replay has changed acknowledged results, so the server does not serve.
-    ReplayAccepted = 727, // A replay has changed acknowledged results, as a setting permits.
+    ReplayUnchecked = 727, // A replay's state cannot be compared, or differs as a setting permits.
 
     ClientConnected = 800, // The client has found the leader.
     ClientSearching = 801, // The client searches for a leader.

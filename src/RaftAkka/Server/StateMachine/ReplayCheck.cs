@@ -87,16 +87,27 @@ internal sealed class ReplayCheck(ServerContext server)
     {
         if (!ReferenceEquals(computed.Ask, _asked)) return ReplayVerdict.None;
 
-        var (digest, index) = (computed.Digest, computed.Ask.Index);
+        var (digest, index, logged) = (computed.Digest, computed.Ask.Index, _expected!);
         var isEqual = digest.HasHash
-            ? digest.Hash == _expected!.Hash
-            : !server.Parts.Features!.Value.Results.Contradict(_expected!, _after);
+            ? digest.Hash == logged.Hash
+            : !server.Parts.Features!.Value.Results.Contradict(logged, _after);
         Cancel();
-        if (isEqual || server.MachineHealth.Suspension is not null) return ReplayVerdict.Continue;
+        if (server.MachineHealth.Suspension is not null) return ReplayVerdict.Continue;
+        if (isEqual)
+        {
+            if (!digest.HasHash && logged.Format != LoggedDigest.NoState)
+                server.Events.Warn(
+                    LogId.ReplayUnchecked,
+                    $"it has found no changed result up to entry {index}, but cannot compare its state with "
+                    + $"the logged digest: {digest.Problem}. If this release changes what a command does to "
+                    + "the state, queries may now give other answers.");
+            return ReplayVerdict.Continue;
+        }
+
         if (index.Value > server.Settings.AcceptReplayThrough) return ReplayVerdict.Contradicted;
 
         server.Events.Warn(
-            LogId.ReplayAccepted,
+            LogId.ReplayUnchecked,
             $"the commands up to entry {index} now give another state or other results than when they were "
             + "acknowledged, which raft.healing.accept-replay-through permits.");
         return ReplayVerdict.Accepted;
