@@ -81,8 +81,8 @@ internal sealed class ProjectionUsers(ExtendedActorSystem system, JournalHistory
         var after = user.Pick(0, 0, user.Random.NextInt64(progress.LastOffset + 1));
         await (user.Random.Next(8) switch
         {
-            < 3 => client.ResetAsync(name, after),
-            3 => client.ResetAsync(name, repeatEffects: true, after),
+            < 2 => client.ResetAsync(name, after),
+            < 4 => client.ResetAsync(name, repeatEffects: true, after),
             4 => DropClassAsync(client, name, user.Pick(Classes[1..])),
             _ => client.Journal.ExecuteAsync(new SkipEvent(key, progress.Offset + 1), default),
         });
