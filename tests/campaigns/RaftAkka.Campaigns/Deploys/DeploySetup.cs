@@ -35,7 +35,7 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     // As in the template's appsettings.json.
     private const string ElectionTimeouts = "akka.raft-cluster.election-timeout { min = 1 s, max = 1500 ms }";
 
-    // Unlike the service's project, the template keeps ASP.NET Core's collector, and TieredPGO.
+    // Unlike the service's project, the template keeps TieredPGO.
     // Its data is not below the content root, where ASP.NET Core watches each write.
     private static readonly string[] TemplateVariables =
     [
@@ -80,11 +80,11 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
             .Select(ports => new CopyHost($"127.0.0.1:{ports[0]}", $"127.0.0.1:{ports[1]}", [])),
     ];
 
-    /// <summary>Adds the template's two runtime settings.</summary>
+    /// <summary>Adds the template's spin limit and scheduler.</summary>
     public DeploySetup WithTemplateRuntime() =>
         WithVariables(NoSpinning) with { Hocon = $"{Hocon}\n{SleepingScheduler}" };
 
-    /// <summary>Adds those, and the template's collector, election timeouts, logger and transport.</summary>
+    /// <summary>Adds those, and the template's TieredPGO, election timeouts, logger and transport.</summary>
     public DeploySetup AsTemplate() => (this with { Hocon = $"{Hocon}\n{ElectionTimeouts}" })
         .WithTemplateRuntime().WithVariables(TemplateVariables);
 
