@@ -18,15 +18,18 @@ namespace RaftAkka.Cluster.Aggregates.Overload;
 internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThreads, Action wakeThreads)
     : IThreadPoolWorkItem
 {
-    /// <summary>
-    /// So many refusals in one step are a flood. If the few threads block, the refusals end, and so the spare
-    /// threads wake.
-    /// </summary>
+    /// <summary>So many refusals in one step are a flood.</summary>
     public const int RefusalsMin = 100;
 
     /// <summary>
-    /// All threads run in the last two of so many steps. Handlers that block briefly are slow on few threads,
-    /// and the refusals that this causes would otherwise never end.
+    /// A flood ends after so many steps in a row with fewer refusals, such as when the few threads block. One
+    /// is not enough, because a garbage collection or a batch of accepted work can fill a step.
+    /// </summary>
+    public const int CalmSteps = 4;
+
+    /// <summary>
+    /// All threads run in the last two of so many flooded steps. Handlers that block briefly are slow on few
+    /// threads, and the refusals that this causes would otherwise never end.
     /// </summary>
     public const int Cycle = 16;
 
@@ -62,9 +65,11 @@ internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThre
 
         using var relief = ahead.Block();
         _isFlooded = true;
-        var step = 0L;
-        do (step++ % Cycle < Cycle - 2 ? restThreads : wakeThreads)();
-        while (IsNextStepFlooded());
+        for (var (flooded, calm) = (0L, 0); calm < CalmSteps;)
+        {
+            (flooded % Cycle < Cycle - 2 ? restThreads : wakeThreads)();
+            (flooded, calm) = IsNextStepFlooded() ? (flooded + 1, 0) : (flooded, calm + 1);
+        }
 
         _isFlooded = false;
         wakeThreads();
