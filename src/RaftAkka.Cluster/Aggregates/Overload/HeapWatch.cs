@@ -7,7 +7,7 @@ internal sealed class HeapWatch(Action dropIdle)
     // The rest is for the young generation, open requests, and the collector's own work.
     private const double SurvivorsShareMax = 0.5;
 
-    // Large states can fill the heap between two collections, so its present size counts too, with garbage.
+    // Large states can fill the heap between two full collections, so its present size counts too.
     private const double PresentShareMax = 0.75;
 
     // While memory is short, idle aggregates are dropped each time that this share has been allocated.
@@ -22,8 +22,7 @@ internal sealed class HeapWatch(Action dropIdle)
     /// <returns>Whether memory is short.</returns>
     public bool Check()
     {
-        var heap = GC.GetGCMemoryInfo();
-        var limit = heap.TotalAvailableMemoryBytes;
+        var (heap, limit) = (LastFullCollection(), Limit);
         if (heap.HeapSizeBytes - heap.FragmentedBytes <= SurvivorsShareMax * limit
             && GC.GetTotalMemory(forceFullCollection: false) <= PresentShareMax * limit)
             return false;
@@ -33,5 +32,16 @@ internal sealed class HeapWatch(Action dropIdle)
             && Interlocked.CompareExchange(ref _allocatedAtDrop, allocated, last) == last)
             dropIdle();
         return true;
+    }
+
+    /// <summary>
+    /// After any other collection, the heap's size includes all old garbage. Requests that wait in an
+    /// overload leave much of that, and dropping aggregates would only add their loads to the overload.
+    /// </summary>
+    public static GCMemoryInfo LastFullCollection()
+    {
+        var (blocking, background) =
+            (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
+        return blocking.Index > background.Index ? blocking : background;
     }
 }
