@@ -15,6 +15,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
     private const byte Data = 0, Headers = 1, Reset = 3, Settings = 4, Ping = 6, GoAway = 7, WindowUpdate = 8;
     private const byte EndStream = 1, EndHeaders = 4;
     private const int Requests = 3000;
+    private const string Observe = "/v3/election/observe";
 
     private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
     private readonly List<TcpClient> _clients = [];
@@ -74,6 +75,7 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         await RequirePutAsync();
     }
 
+    // The three connections hold about 14, 10 and 12 MiB, so the limit is passed exactly once.
     [Fact]
     public async Task Unread_requests_beyond_the_memory_of_all_connections_cost_the_largest()
     {
@@ -85,9 +87,10 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         using var watch = _cluster.Connect().Watch();
         while (!(await watch.CreateAsync(new string('k', 400))).Canceled) continue;
         await ConnectAsync(window: 0);
-        for (var sent = 0; sent < Requests && !largestEnd.IsCompleted; sent++)
+        for (var sent = 0; sent < 1200; sent++)
         {
-            await SendAsync(Request("/v3/watch", largeHeaders: 0, EndStream));
+            // The end of the largest frees the budget, and an observer that is admitted answers too.
+            await SendAsync(Request(Observe, largeHeaders: 0, EndStream));
             await ReceiveAsync(Headers);
         }
 
@@ -185,17 +188,17 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
     }
 
-    // Each stream nearly fills its own window, and the endpoint reads no more of it until it can answer.
-    // The watchers are invalid, because valid ones would fill the budget, and a refused stream holds nothing.
+    // Each stream nearly fills its own window. An observer reads only its first request, and names the leader.
+    // A watch would only stop reading while its client does, and the endpoint resets it after 30 s of that.
     private async Task SendUnreadAsync(int streams)
     {
-        var watcher = """{"create_request":{"start_revision":-1}}""";
-        var watchers = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(watcher, 400)));
-        await ConnectAsync(window: 0);
+        await _cluster.Connect().PutAsync("/leader");   // Of the election whose name is empty.
+        var requests = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("{}", 8000)));
+        await ConnectAsync(window: 1 << 20);
         for (var stream = 0; stream < streams; stream++)
         {
-            await SendAsync(Request("/v3/watch", largeHeaders: 0, end: 0));
-            for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, watchers));
+            await SendAsync(Request(Observe, largeHeaders: 0, end: 0));
+            for (var frame = 0; frame < 8; frame++) await SendAsync(Frame(Data, 0, requests));
             await ReceiveAsync(Headers);
         }
     }
