@@ -29,15 +29,46 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         return new(Found: MessageEdit.ReadAll(change.Edits.Span).Count(edit => TryApply(edit, time)));
     }
 
-    /// <summary>Stores a new message in its lane, unless an earlier one of its sender is pending.</summary>
-    public bool TryAddInLane(StoredReminder message, long writer, Pace pace, long leaderTime)
+    /// <summary>
+    /// The oldest pending message of the same sender and recipient. For a reminder, that is the reminder
+    /// itself.
+    /// </summary>
+    public ReminderRow? FindOldestOf(StoredReminder message)
     {
-        if (FindOldestOf(message) is not null) return false;
+        if (!MessageKeys.IsMessage(message.Key)) return ReminderTable.Find(state, message.Name());
 
+        var prefix = ReminderTable.KeyOf(message.SenderPrefix());
+        using var rows = state.Scan(prefix, Keys.EndOf(prefix));
+        return rows.MoveNext() ? ReminderTable.Decode(rows.Key[1..], rows.Value) : null;
+    }
+
+    /// <summary>
+    /// Returns true for each edit whose paced message will surely be its sender's oldest. Call it before the
+    /// first edit is applied, because a scan between them makes the engine write its collected puts.
+    /// </summary>
+    public bool[] FindOldest(List<ReminderEdit> edits)
+    {
+        var isOldest = new bool[edits.Count];
+        if (!edits.Exists(edit => edit.Pace is not null)) return isOldest;
+
+        // Only an earlier edit for the same recipient could change the answer.
+        var recipients = new HashSet<string>(edits.Count, StringComparer.Ordinal);
+        var paced = new List<int>(edits.Count);
+        for (var at = 0; at < edits.Count; at++)
+            if (recipients.Add(edits[at].Reminder.Recipient) && edits[at].Pace is not null) paced.Add(at);
+
+        var isUnused = PrefixSearch.FindUnused(
+            state, paced.Select(at => ReminderTable.KeyOf(edits[at].Reminder.SenderPrefix())));
+        for (var at = 0; at < paced.Count; at++) isOldest[paced[at]] = isUnused[at];
+        return isOldest;
+    }
+
+    /// <summary>Stores a new message in its lane. No earlier one of its sender may be pending.</summary>
+    public void AddInLane(StoredReminder message, long writer, Pace pace, long leaderTime)
+    {
         var lane = OpenLane(message, pace, new QueueTime(OfNode: message.Due, leaderTime)).Pace.Name;
         var waiting = Waiting(message, MessageStatus.None, lane);
         table.Put(old: null, message with { Status = waiting, Next = Never }, writer);
-        return true;
     }
 
     /// <summary>Takes the next message from a lane for a claim, if its pace allows that.</summary>
@@ -250,16 +281,5 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         return waiting.MoveNext()
             ? ReminderTable.Find(state, waiting.Value)!
             : throw new InvalidOperationException($"A lane of {queue.Name} counts messages that it lacks.");
-    }
-
-    // The oldest pending message of the same sender and recipient. For a reminder, that is the reminder
-    // itself.
-    private ReminderRow? FindOldestOf(StoredReminder message)
-    {
-        if (!MessageKeys.IsMessage(message.Key)) return ReminderTable.Find(state, message.Name());
-
-        var prefix = ReminderTable.KeyOf((message with { Key = MessageKeys.PrefixOf(message.Key) }).Name());
-        using var rows = state.Scan(prefix, Keys.EndOf(prefix));
-        return rows.MoveNext() ? ReminderTable.Decode(rows.Key[1..], rows.Value) : null;
     }
 }

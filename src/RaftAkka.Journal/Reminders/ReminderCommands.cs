@@ -46,17 +46,11 @@ internal sealed class ReminderCommands(
     }
 
     /// <summary>Applies edits that have no refusal. An erase of the id removes what they schedule.</summary>
-    public void ApplyFor(ReadOnlySpan<byte> id, List<ReminderEdit> edits, long now)
-    {
-        var writer = ids.Find(id)?.Record.Number ?? 0;
-        foreach (var edit in edits) Apply(edit, writer, now);
-    }
+    public void ApplyFor(ReadOnlySpan<byte> id, List<ReminderEdit> edits, long now) =>
+        ApplyAll(edits, writer: ids.Find(id)?.Record.Number ?? 0, now);
 
     /// <summary>Applies edits that belong to no id. They must have passed the check for a refusal.</summary>
-    public void ApplyWithoutWriter(List<ReminderEdit> edits, long now)
-    {
-        foreach (var edit in edits) Apply(edit, writer: 0, now);
-    }
+    public void ApplyWithoutWriter(List<ReminderEdit> edits, long now) => ApplyAll(edits, writer: 0, now);
 
     /// <summary>Whether a reminder still has this token and due time.</summary>
     public bool IsPending(StoredReminder reminder) =>
@@ -187,6 +181,17 @@ internal sealed class ReminderCommands(
     private static bool IsSame(StoredReminder one, StoredReminder other) =>
         (one.Token, one.Due) == (other.Token, other.Due);
 
+    private void ApplyAll(List<ReminderEdit> edits, long writer, long now)
+    {
+        var isOldest = messages.FindOldest(edits);
+        for (var at = 0; at < edits.Count; at++)
+        {
+            var edit = edits[at];
+            if (isOldest[at]) messages.AddInLane(Scheduled(edit, now), writer, edit.Pace!, now);
+            else Apply(edit, writer, now);
+        }
+    }
+
     // Returns whether the edit has found a reminder with its name.
     private bool Apply(ReminderEdit edit, long writer, long now)
     {
@@ -212,15 +217,16 @@ internal sealed class ReminderCommands(
         // A replacement without a write still belongs to the id that has scheduled the first one.
         if (writer == 0 && counters.HasStrictRules) writer = old?.Writer ?? 0;
 
-        // A delay ends by the clocks of both the sender and the leader, because either may be behind.
-        var wanted = edit.Reminder;
-        var start = edit.Delay == 0 ? wanted.Due : Math.Max(wanted.Due, now + edit.Delay);
-        var reminder = DueAt(wanted, start);
-        if (old is null && edit.Pace is { } pace && messages.TryAddInLane(reminder, writer, pace, now))
-            return;
-
-        table.Put(old, reminder, writer);
+        var reminder = Scheduled(edit, now);
+        if (old is null && edit.Pace is { } pace && messages.FindOldestOf(reminder) is null)
+            messages.AddInLane(reminder, writer, pace, now);
+        else
+            table.Put(old, reminder, writer);
     }
+
+    // A delay ends by the clocks of both the sender and the leader, because either may be behind.
+    private static StoredReminder Scheduled(ReminderEdit edit, long now) => DueAt(
+        edit.Reminder, edit.Delay == 0 ? edit.Reminder.Due : Math.Max(edit.Reminder.Due, now + edit.Delay));
 
     // The next due time comes after the last claim, so occurrences missed in an outage are skipped. The
     // identity counts them too. Otherwise an occurrence after a restore would get the identity of a lost one.

@@ -6,7 +6,8 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>A database in a <see cref="WorkFolder"/>, which is deleted when the database closes.</summary>
-internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath, IBacklogged, ILevelledLayout
+internal sealed class RocksWorkingCopy
+    : IWorkingCopy, IPurgeable, IBoundToPath, IBacklogged, ILevelledLayout, ISizedRanges
 {
     // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
     // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
@@ -68,6 +69,12 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
         return _reader.Scan(from, before, descending);
     }
 
+    public long EstimateBytes(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
+    {
+        WritePuts();
+        return _database.EstimateBytes(from, before);
+    }
+
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -89,8 +96,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath,
     {
         // RocksDB refuses a range that ends before it starts.
         if (from.SequenceCompareTo(before) >= 0) return;
-        WritePuts();
-        var bytes = _database.EstimateBytes(from, before);
+        var bytes = EstimateBytes(from, before);
         _database.DeleteRange(from, before);
         _reclaimer.OnDeleted(bytes, _database.Families.Range?.Overlaps(from, before) == true);
         _backlog.OnWritten(from.Length + before.Length + BytesOfDeletedRange);

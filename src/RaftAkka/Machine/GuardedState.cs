@@ -6,7 +6,8 @@ namespace RaftAkka.Machine;
 /// The state as a query gets it. It reports each failure of the disk: a machine that caught one would answer
 /// wrongly, or differ from the other servers.
 /// </summary>
-internal class GuardedReader(IStateReader state, Action<StorageException> failed) : IStateReader, IBatchReader
+internal class GuardedReader(IStateReader state, Action<StorageException> failed)
+    : IStateReader, IBatchReader, ISizedRanges
 {
     private readonly HashSet<Cursor> _cursors = [];
 
@@ -33,6 +34,18 @@ internal class GuardedReader(IStateReader state, Action<StorageException> failed
         try
         {
             IBatchReader.FindAll(state, keys, values);
+        }
+        catch (StorageException e) when (Report(e))
+        {
+            throw;
+        }
+    }
+
+    public long EstimateBytes(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
+    {
+        try
+        {
+            return ISizedRanges.EstimateBytes(state, from, before);
         }
         catch (StorageException e) when (Report(e))
         {
