@@ -72,16 +72,16 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
     }
 
     /// <summary>Takes the next message from a lane for a claim, if its pace allows that.</summary>
-    /// <param name="queue">The open queue.</param>
-    /// <param name="lane">One of its lanes.</param>
+    /// <param name="lane">A lane of an open queue.</param>
+    /// <param name="waiting">The waiting messages of that queue.</param>
     /// <param name="time">The time of the claim.</param>
     /// <param name="timeout">The lifetime of the invitation, in ticks.</param>
     /// <returns>The message as it is now; null if none is invited.</returns>
-    public StoredReminder? Invite(ReminderQueue queue, Lane lane, QueueTime time, long timeout)
+    public StoredReminder? Invite(Lane lane, WaitingMessages waiting, QueueTime time, long timeout)
     {
         if (!lane.TryInvite(time)) return null;
 
-        var row = FindFirstIn(queue, lane);
+        var row = waiting.Next(lane);
         if (table.TryDeleteErased(row)) return null;
 
         var (claims, status) = (Math.Min(row.Reminder.Attempts, int.MaxValue - 1), row.Reminder.Status!);
@@ -271,15 +271,5 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         if (queue.FindLane(pace.Name) is not { } lane) queue.Lanes.Add(lane = Lane.Open(pace, time));
         lane.SetPace(pace, time);
         return lane;
-    }
-
-    private ReminderRow FindFirstIn(ReminderQueue queue, Lane lane)
-    {
-        using var waiting = state.Scan(
-            StatusIndex.TurnKey(queue.Name, lane.Pace.Name, lane.FirstTurn),
-            StatusIndex.TurnKey(queue.Name, lane.Pace.Name, long.MaxValue));
-        return waiting.MoveNext()
-            ? ReminderTable.Find(state, waiting.Value)!
-            : throw new InvalidOperationException($"A lane of {queue.Name} counts messages that it lacks.");
     }
 }

@@ -138,6 +138,7 @@ internal sealed class ReminderCommands(
     private int Invite(
         ReminderQueue queue, QueueTime time, long timeout, long countMax, List<QueuePosition> positions)
     {
+        using var waiting = new WaitingMessages(state, queue.Name);
         var bytes = 0;
         for (var before = -1; before < positions.Count;)
         {
@@ -145,7 +146,7 @@ internal sealed class ReminderCommands(
             foreach (var lane in queue.Lanes)
             {
                 if (positions.Count >= countMax || bytes >= ClaimBytesMax / 2) return bytes;
-                if (messages.Invite(queue, lane, time, timeout) is not { } invited) continue;
+                if (messages.Invite(lane, waiting, time, timeout) is not { } invited) continue;
 
                 positions.Add(new QueuePosition(invited.Next, queue.LastSerial));
                 bytes += invited.Name().Length + invited.Message.Length;
