@@ -44,13 +44,17 @@ internal sealed class MessageIdentities(IStateReader state, Counters counters)
     public static void Assign(Packer fields, List<ReminderEdit> edits)
     {
         var shared = fields.Length;
+        using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         for (var index = 0; index < edits.Count; index++)
         {
             if (edits[index] is not { Schedules: true, Reminder: var sent }) continue;
 
             fields.Length = shared;
             fields.Number(index).Text(sent.Recipient).Bytes(TypeOf(sent.Message));
-            var identity = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(fields.Written));
+            sha.AppendData(fields.Written);
+            sha.GetHashAndReset(hash);
+            var identity = BinaryPrimitives.ReadUInt128BigEndian(hash);
             edits[index] = edits[index] with { Reminder = sent with { Identity = identity } };
         }
     }

@@ -52,7 +52,12 @@ internal sealed class ReminderQueue(string name)
         return fields;
     }
 
-    public Lane? FindLane(string lane) => Lanes.Find(one => one.Pace.Name == lane);
+    public Lane? FindLane(string lane)
+    {
+        foreach (var one in Lanes)
+            if (one.Pace.Name == lane) return one;
+        return null;
+    }
 
     /// <summary>
     /// Moves <see cref="First"/> to an earlier time, so that the next claim happens when a lane can invite a

@@ -88,10 +88,10 @@ internal sealed record StoredReminder(string Recipient, string Key)
     }
 
     /// <summary>The bytes that identify it, and by which lists are sorted. UTF-8 has no 0xFF.</summary>
-    public byte[] Name() => [.. Encoding.UTF8.GetBytes(Recipient), 0xFF, .. Encoding.UTF8.GetBytes(Key)];
+    public byte[] Name() => NameWith(Key);
 
     /// <summary>The prefix of the names of its sender's messages to its recipient.</summary>
-    public byte[] SenderPrefix() => (this with { Key = MessageKeys.PrefixOf(Key) }).Name();
+    public byte[] SenderPrefix() => NameWith(MessageKeys.PrefixOf(Key));
 
     public static StoredReminder OfName(ReadOnlySpan<byte> name)
     {
@@ -171,4 +171,13 @@ internal sealed record StoredReminder(string Recipient, string Key)
         fields.Bytes(bytesMax) is var bytes && Utf8.IsValid(bytes)
             ? Encoding.UTF8.GetString(bytes)
             : throw new InvalidDataException("a name in a reminder is no valid UTF-8");
+
+    private byte[] NameWith(string key)
+    {
+        var name = new byte[Encoding.UTF8.GetByteCount(Recipient) + 1 + Encoding.UTF8.GetByteCount(key)];
+        var end = Encoding.UTF8.GetBytes(Recipient, name);
+        name[end] = 0xFF;
+        Encoding.UTF8.GetBytes(key, name.AsSpan(end + 1));
+        return name;
+    }
 }
