@@ -57,6 +57,45 @@ public sealed class FoundBugs
         Assert.True(exit == SimulateCommand.Held, output.ToString());
     }
 
+    // Seed 1799519016474: the read for a lagging voter waited behind the leader's sync. Nothing committed until
+    // the leader gave up its disk after 7 s.
+    [Fact]
+    public void A_leader_transfers_leadership_soon_if_its_majority_waits_for_reads_from_its_stalled_disk()
+    {
+        var (story, leader) = WithLaggingVoter(servers: 3);
+        leader.Disk.Faults.SlowedBy = 6 * Story.Second;
+
+        PutWhileTheVoterReturns(story, within: 2 * Story.Second);
+
+        Assert.NotEqual(leader, story.Leader);
+        leader.Disk.Faults.SlowedBy = TimeSpan.Zero;
+        story.EndsWell();
+    }
+
+    [Fact]
+    public void A_leader_with_a_stalled_disk_keeps_leading_if_its_majority_needs_no_reads()
+    {
+        var (story, leader) = WithLaggingVoter(servers: 5);
+        leader.Disk.Faults.SlowedBy = 3 * Story.Second;
+
+        PutWhileTheVoterReturns(story, within: Story.Second);
+        story.Puts("ann", "k", times: 20, pause: Story.Second / 20);
+
+        Assert.Equal(leader, story.Leader);
+    }
+
+    [Fact]
+    public void A_leader_keeps_leading_if_its_majority_waits_for_reads_from_a_disk_that_is_always_slow()
+    {
+        var (story, leader) = WithLaggingVoter(servers: 3);
+        leader.Disk.Faults.SlowedBy = Story.Second;
+        story.Puts("ann", "k", times: 3);
+
+        PutWhileTheVoterReturns(story, within: 5 * Story.Second);
+
+        Assert.Equal(leader, story.Leader);
+    }
+
     // The seal promises a next segment. Without that, no start was possible ever after.
     [Fact]
     public void Recovery_seals_a_segment_only_after_the_next_ones_name_is_durable()
@@ -166,6 +205,24 @@ public sealed class FoundBugs
         }
 
         Assert.IsType<MembersChanged>(answer);
+    }
+
+    // An isolated voter lacks entries that have left the leader's cache.
+    private static (Story Story, SimulatedServer Leader) WithLaggingVoter(int servers)
+    {
+        var story = new Story(servers, node: new WorldSettings().Node with { CacheBytesMax = 1 });
+        story.World.StartServers();
+        story.Isolate(story.Followers[0]);
+        story.Puts("ann", "k", times: 5);
+        return (story, story.Leader);
+    }
+
+    private static void PutWhileTheVoterReturns(Story story, TimeSpan within)
+    {
+        story.User("ann").Put("k");
+        story.RunFor(Story.Second / 10);
+        story.World.Network.MendAll();
+        story.RunUntil(() => !story.User("ann").IsWaiting, "ann hears of the put", within);
     }
 
     private static (Story Story, SimulatedServer Server) Alone()

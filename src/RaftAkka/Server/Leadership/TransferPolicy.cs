@@ -41,6 +41,10 @@ internal sealed class TransferPolicy(
         if (disk.State == DiskState.Full || disk.Hangs)
             return TryTransfer(Stores, disk.State == DiskState.Full ? "disk is full" : "disk hangs") || !BlocksFollowers();
 
+        // Reads wait behind the stalled write. If commits depend on them, the leader cannot wait for a hang.
+        if (disk.IsOverdue && CommitsWaitForReads() && TryTransfer(Stores, "stalled disk blocks replication"))
+            return true;
+
         if (server.MachineHealth.IsImpaired)
         {
             var needed = _appliedBySuccessor ??= applier.DispatchedIndex;
@@ -103,6 +107,16 @@ internal sealed class TransferPolicy(
         server.Events.TransfersAfterFault(named, reason);
         transfer.Begin(named);
         return true;
+    }
+
+    // The followers are a majority without this server, but only with those that wait for entries from its disk.
+    private bool CommitsWaitForReads()
+    {
+        return server.State.CommitIndex < server.State.Log.Last.Index
+            && HearsMajorityOf(_ => true) && !HearsMajorityOf(follower => !follower.Window.IsReading);
+
+        bool HearsMajorityOf(Func<PeerProgress, bool> counts) => members.Current.HasMajority(voter =>
+            followers.TryFind(voter, out var follower) && readiness.IsHeard(follower) && counts(follower));
     }
 
     // A hanging disk cannot return old entries either. A voter may then wait forever for entries that must be read from

@@ -44,6 +44,10 @@ internal sealed class DiskMonitor(ServerContext server)
     public bool Hangs =>
         server.Now - server.State.Ledger.OldestPending >= SyncsPerWriteMax * SyncMax || (IsBacklogged && IsStalled);
 
+    /// <summary>Whether the disk is stalled for longer than its own recent syncs explain.</summary>
+    public bool IsOverdue =>
+        IsStalled && server.Now - server.State.Ledger.OldestPending >= SyncsPerWriteMax * SyncAllowance;
+
     /// <summary>The time that timeouts allow for one sync: the usual one, up to a limit.</summary>
     public TimeSpan SyncAllowance => UsualSync < SyncMax ? UsualSync : SyncMax;
 
