@@ -52,6 +52,13 @@ internal static class StopSteps
     public static readonly InPhase StoreAcknowledgements =
         new(PhaseClusterLeave, "store-acknowledgements", Seconds(1));
 
+    /// <summary>
+    /// After this phase, the node answers no shard coordinator. A coordinator that has not heard of the exit
+    /// would place no shard until its <c>updating-state-timeout</c>.
+    /// </summary>
+    public static readonly InPhase AwaitOlderNodes =
+        new(PhaseClusterExiting, "await-older-nodes", Seconds(8));
+
     /// <summary>A projection that outlasts its journal would log each call as a failure.</summary>
     public static readonly InPhase StopProjections =
         new(PhaseBeforeActorSystemTerminate, "stop-projections", Seconds(1)) { IsRequired = true };
@@ -105,9 +112,9 @@ internal static class StopSteps
     public static ImmutableArray<StopStep> InOrder { get; } =
     [
         StopLeaderServices, AnnounceDeparture, TransferLeadership, StopReminders, DrainClients,
-        AwaitYoungerNodes, StoreAcknowledgements, StopProjections, StopViews, FinishBackups, StopHostedGroups,
-        CloseHostedGroups, StopJournals, ReleaseLeases, StopLeaseClient, UnlockDirectory, AwaitStoppingNodes,
-        StopClusterGroups,
+        AwaitYoungerNodes, StoreAcknowledgements, AwaitOlderNodes, StopProjections, StopViews, FinishBackups,
+        StopHostedGroups, CloseHostedGroups, StopJournals, ReleaseLeases, StopLeaseClient, UnlockDirectory,
+        AwaitStoppingNodes, StopClusterGroups,
     ];
 
     private static TimeSpan Seconds(int count) => TimeSpan.FromSeconds(count);

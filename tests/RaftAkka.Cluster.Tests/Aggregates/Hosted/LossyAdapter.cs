@@ -7,18 +7,23 @@ using Google.Protobuf;
 namespace RaftAkka.Cluster.Tests.Aggregates.Hosted;
 
 /// <summary>
-/// Loses one type of Cluster Sharding's messages on the connections that its system dials, as a fault would.
+/// Loses one type of Cluster Sharding's messages, or the cluster's gossip, on the connections that its system
+/// dials, as a fault would.
 /// </summary>
 internal sealed class LossyAdapter : ITransportAdapterProvider
 {
-    public const string BeginHandOffAck = "BI", GetShardHome = "BD";
+    public const string BeginHandOffAck = "BI", GetShardHome = "BD", Nothing = "none";
 
     private const string ManifestKey = "lost-manifest";
     private const byte ShardingSerializer = 13;
 
-    private static readonly ConditionalWeakTable<ActorSystem, object> Losers = [];
+    private static readonly ConditionalWeakTable<ActorSystem, object> Losers = [], Muted = [];
 
     public static bool HasLost(ActorSystem system) => Losers.TryGetValue(system, out _);
+
+    public static void MuteGossip(ActorSystem system) => Muted.Add(system, system.Name);
+
+    public static void UnmuteGossip(ActorSystem system) => Muted.Remove(system);
 
     public static string Losing(string manifest) => $"""
         {ManifestKey} = {manifest}
@@ -65,7 +70,8 @@ internal sealed class LossyAdapter : ITransportAdapterProvider
 
         public override bool Write(ByteString payload)
         {
-            if (payload.Span.IndexOf(_lost) < 0) return _inner.Write(payload);
+            var lost = Muted.TryGetValue(_system, out _) ? "Akka.Cluster.GossipEnvelope"u8 : _lost;
+            if (payload.Span.IndexOf(lost) < 0) return _inner.Write(payload);
 
             Losers.TryAdd(_system, _lost);
             return true;
