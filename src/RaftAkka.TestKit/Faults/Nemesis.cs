@@ -120,7 +120,7 @@ internal sealed class Nemesis
     public void LetOneDiskBeSick()
     {
         if (!_plan.LeavesOneDiskSick || _world.Leader is not { IsDamaged: false } leader || HasDoubtfulVoter) return;
-        if (!_world.Protocol.IsMembershipSettled || !IsSafe(_world.Protocol.Members.Members, leader)) return;
+        if (!MayDamage(leader)) return;
 
         Sick = leader;
         foreach (var faults in new[] { leader.Disk.Faults, leader.SnapshotDisk.Faults })
