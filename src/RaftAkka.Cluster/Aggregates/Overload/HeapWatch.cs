@@ -23,9 +23,11 @@ internal sealed class HeapWatch(Action dropIdle)
     public bool Check()
     {
         var (heap, limit) = (LastFullCollection(), Limit);
-        if (heap.HeapSizeBytes - heap.FragmentedBytes <= SurvivorsShareMax * limit
-            && GC.GetTotalMemory(forceFullCollection: false) <= PresentShareMax * limit)
-            return false;
+        var present = GC.GetTotalMemory(forceFullCollection: false);
+
+        // A young collection may have freed some of the survivors since.
+        var survivors = Math.Min(heap.HeapSizeBytes - heap.FragmentedBytes, present);
+        if (survivors <= SurvivorsShareMax * limit && present <= PresentShareMax * limit) return false;
 
         var (allocated, last) = (GC.GetTotalAllocatedBytes(), Volatile.Read(ref _allocatedAtDrop));
         if (allocated - last >= ShareBetweenDrops * limit
