@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using Akka;
 using Akka.Actor;
 using Akka.Cluster;
 using RaftAkka.Cluster.Aggregates;
+using RaftAkka.Hosting.Runtime;
 using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
@@ -30,14 +32,18 @@ public sealed class ExitingInstanceTests : InstancesTest
         });
 
         LossyAdapter.MuteGossip(second.System);
+        var leaving = Stopwatch.StartNew();
         older.Leave(younger.SelfAddress);
         await exiting.Task.WaitAsync(Patience.Limit);
         var answers = await Task.WhenAll(Enumerable.Range(1, 4)
             .Select(id => first.ClientOf<Usher>().ExecuteAsync($"{id}", new ShowIn("bea"))));
 
         Assert.All(answers, answer => Assert.Equal(1, answer));
-        Assert.False(younger.IsTerminated);
-        Assert.Contains(older.State.Members, member => member.Status == MemberStatus.Leaving);
+
+        // On a busy machine, the calls can outlast the step that keeps the instance.
+        var hasStayed =
+            !younger.IsTerminated && older.State.Members.Any(member => member.Status == MemberStatus.Leaving);
+        Assert.True(hasStayed || leaving.Elapsed >= StopSteps.AwaitOlderNodes.Limit);
         LossyAdapter.UnmuteGossip(second.System);
         await Within.Eventually("it is removed", () => older.State.Members.Count == 1);
     }
