@@ -188,8 +188,8 @@ public sealed class EtcdStreamLimitTests : IAsyncLifetime, IDisposable
         await SendAsync(Frame(WindowUpdate, 0, Number(1 << 30)));
     }
 
-    // Each stream nearly fills its own window. An observer reads only its first request, and names the leader.
-    // A watch would only stop reading while its client does, and the endpoint resets it after 30 s of that.
+    // Each stream nearly fills its own window. An observer reads only its first request. A watch would only
+    // stop reading while its client does, and the endpoint resets it after 30 s of that.
     private async Task SendUnreadAsync(int streams)
     {
         await _cluster.Connect().PutAsync("/leader");   // Of the election whose name is empty.

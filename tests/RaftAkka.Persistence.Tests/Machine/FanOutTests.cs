@@ -10,7 +10,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 
-/// <summary>What a decision with many paced messages stores, and how often the journal scans for it.</summary>
+/// <summary>What a decision with many paced messages stores, and how many scans that takes.</summary>
 public sealed class FanOutTests
 {
     private static readonly Pace Refunds = new("refund", Concurrent: 100, Interval: 0);

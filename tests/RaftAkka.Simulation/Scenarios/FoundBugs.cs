@@ -57,8 +57,8 @@ public sealed class FoundBugs
         Assert.True(exit == SimulateCommand.Held, output.ToString());
     }
 
-    // Seed 1799519016474: the read for a lagging voter waited behind the leader's sync. Nothing committed until
-    // the leader gave up its disk after 7 s.
+    // Seed 1799519016474: the read for a lagging voter waited behind the leader's sync. Nothing committed
+    // until the leader gave up its disk after 7 s.
     [Fact]
     public void A_leader_transfers_leadership_soon_if_its_majority_waits_for_reads_from_its_stalled_disk()
     {

@@ -109,7 +109,7 @@ internal sealed class TransferPolicy(
         return true;
     }
 
-    // The followers are a majority without this server, but only with those that wait for entries from its disk.
+    // The followers are a majority without this server, but only with those that wait for its disk.
     private bool CommitsWaitForReads()
     {
         return server.State.CommitIndex < server.State.Log.Last.Index
