@@ -75,11 +75,8 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     /// <summary>Starts a thread, or throws as <see cref="Thread.Start()"/> does.</summary>
     public Action<Thread> StartThread { get; init; } = static thread => thread.UnsafeStart();
 
-    /// <summary>
-    /// Whether a thread polls before it sleeps. Never in an application, which needs the cores for its own
-    /// work.
-    /// </summary>
-    private bool PollsBusily => _polling.PaysOff && !_servesApplication && Environment.ProcessorCount > 1;
+    /// <summary>False in an application, which needs the cores for its own work.</summary>
+    public static bool MayPollBusily => !_servesApplication && Environment.ProcessorCount > 1;
 
     /// <summary>
     /// Runs work that may block on this thread, after its current callback. By then the socket is armed
@@ -162,7 +159,7 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     {
         var (ready, id) = (Readiness.None, 0L);
         var start = _lastEnd = Stopwatch.GetTimestamp();
-        if (PollsBusily && !Interlocked.Exchange(ref _isPolling, true))
+        if (_polling.PaysOff && MayPollBusily && !Interlocked.Exchange(ref _isPolling, true))
         {
             while ((ready = set.Take(waits: false, out id)) == Readiness.None
                 && Stopwatch.GetElapsedTime(start) < BusyPolling.TimeMax && WaitingOnPool() == 0)

@@ -8,6 +8,7 @@ using Akka.Streams.Dsl;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Dispatch;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Settings;
@@ -38,6 +39,15 @@ public sealed class EmbeddedJournalTests : IDisposable
         Directory.Move(directory, _folder["moved"]);
         await using var plain = Start(At(_folder["moved"]));
         Assert.Equal(["state", "two"], await plain.RecoverAsync("id"));
+    }
+
+    [Fact]
+    public async Task A_process_with_a_journal_never_polls_its_sockets_busily()
+    {
+        await using var application = Start(At(_folder["data"]));
+        await application.WriteAsync("id", "one");
+
+        Assert.False(SocketThreads.MayPollBusily);
     }
 
     [Fact]
