@@ -18,6 +18,7 @@ internal sealed partial class ProtocolChecks
     private readonly Dictionary<(ServerId Candidate, Term Term), HashSet<ServerId>> _ballots = [];
     private readonly Dictionary<(ServerId Candidate, Term Term), HashSet<ServerId>> _preVotes = [];
     private readonly Dictionary<ServerId, ClusterView> _views = [];
+    private readonly Dictionary<ServerId, ClusterView> _passedOn = [];
 
     // The members that leaders have named to servers that asked to join. Leaders may differ about an uncommitted index.
     private readonly Dictionary<(string Host, LogIndex Index), List<Configuration>> _namedByLeaders = [];
@@ -260,7 +261,7 @@ internal sealed partial class ProtocolChecks
             (PrecedesJoining(server, configuration)
                 ? IsFromOutsideTheLog(server, view, told)
                 : Says(configuration, told) || IsDisplacedView(server, configuration, told))
-                || HeardElsewhere(view.MembersIndex, entry).Any(other => Says(other, told)),
+                || IsPassedOn(server, view, told, entry),
             "a server goes by the latest configuration in its log",
             $"{server} tells that the members are {string.Join(' ', view.Members)}; its log says {configuration} in {entry}");
     }
@@ -289,6 +290,19 @@ internal sealed partial class ProtocolChecks
         return (PrefersMembersAddresses || !IsListed(server, configuration.Find(server)?.Address))
             && told.All(member => configuration.Find(member.Server) is { } logged
                 && (IsListed(member.Server, member.Address) || logged.Address == member.Address));
+    }
+
+    // The other server may lose its entry later, if that was not on its disk yet.
+    private bool IsPassedOn(ServerId server, ClusterView view, MemberAddress[] told, EntryId latest)
+    {
+        if (HeardElsewhere(view.MembersIndex, latest).Any(other => Says(other, told)))
+        {
+            _passedOn[server] = view;
+            return true;
+        }
+
+        return view.MembersIndex > latest.Index && _passedOn.TryGetValue(server, out var earlier)
+            && earlier.MembersIndex == view.MembersIndex && earlier.Members.SequenceEqual(view.Members);
     }
 
     // A refused server passes on the view of the server that refused it. That view comes from the other server's log, or

@@ -57,6 +57,18 @@ public sealed class FoundBugs
         Assert.True(exit == SimulateCommand.Held, output.ToString());
     }
 
+    // A removed server passed on the leader's members. The leader lost that entry in a power cut, and the
+    // check then took those members for invented.
+    [Fact]
+    public void A_removed_server_may_pass_on_members_that_the_leader_loses_later()
+    {
+        var output = new StringWriter();
+
+        var exit = SimulateCommand.Run(["--seeds", "1799528819777..1799528819777"], output, output);
+
+        Assert.True(exit == SimulateCommand.Held, output.ToString());
+    }
+
     // Seed 1799519016474: the read for a lagging voter waited behind the leader's sync. Nothing committed
     // until the leader gave up its disk after 7 s.
     [Fact]
