@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Akka;
 using Akka.Actor;
 using Akka.Cluster;
-using RaftAkka.Cluster.Aggregates;
 using RaftAkka.Hosting.Runtime;
 using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
