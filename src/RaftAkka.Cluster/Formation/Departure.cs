@@ -30,7 +30,7 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
             StopSteps.AnnounceDeparture,
             () => isMember() && OthersIn(cluster).Any() ? AnnounceAsync() : Task.CompletedTask);
         runtime.OnStop(StopSteps.AwaitYoungerNodes, () => LetYoungerOnesLeaveAsync(cluster));
-        runtime.OnStop(StopSteps.AwaitOlderNodes, () => ExitNotice.AwaitSeenAsync(cluster, store.Time));
+        runtime.OnStop(StopSteps.AwaitOlderNodes, () => ExitWait.AwaitSeenAsync(cluster, store.Time));
     }
 
     /// <summary>Ends when no other node that stops needs this node's Raft servers any more.</summary>

@@ -8,7 +8,7 @@ namespace RaftAkka.Cluster.Formation;
 /// leaves out those that the coordinator knows to be exiting when the write begins. But a member stops to
 /// answer as soon as it knows that itself. A shorter timeout would fail every write on a slow link.
 /// </remarks>
-internal static class ExitNotice
+internal static class ExitWait
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
