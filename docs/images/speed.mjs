@@ -11,7 +11,7 @@ const header = '| | aggregates | npgsql | ratio in pairs |';
 // Each load that the table has gets a bar, whether we win or lose it.
 const loads = {
   'one-id': 'Writes to one busy id',
-  'writes': 'Writes to 10,000 ids',
+  'writes': 'Writes to ids in memory',
   'mixed': 'Nine reads to a write',
   'reads': 'Reads',
   'single-reads': 'Reads, one caller',
