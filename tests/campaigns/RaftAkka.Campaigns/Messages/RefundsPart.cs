@@ -14,6 +14,9 @@ internal sealed class RefundsPart(MessageCluster cluster)
     private const int Rounds = 3;
     private const long DriverBytes = 200_000_000;
 
+    // The service is warm once a pass leaves more than this share of the purchases' median.
+    private const double WarmShare = 0.8;
+
     private static readonly TimeSpan PurchaseInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -23,12 +26,10 @@ internal sealed class RefundsPart(MessageCluster cluster)
     public async Task<string[]> RunAsync(int count, bool kills)
     {
         await cluster.StartAsync(Release, MessageCluster.All);
+        await WarmUpAsync(count);
 
         // A collection in this process would count as the service's delay.
         GC.TryStartNoGCRegion(DriverBytes);
-
-        // A cold service spends its cores on .NET's compiler.
-        await RefundBesidePurchasesAsync("warm-up", count, kills: false, times: []);
 
         // A kill delays purchases by itself.
         if (kills) return await RefundBesidePurchasesAsync("refunds", count, kills, times: []);
@@ -57,6 +58,19 @@ internal sealed class RefundsPart(MessageCluster cluster)
     private static string Describe(IReadOnlyCollection<double> times) =>
         $"median {Percentile(times, 50):0.0} ms, p90 {Percentile(times, 90):0.0} ms, "
         + $"p99 {Percentile(times, 99):0.0} ms";
+
+    // A cold service spends its cores on .NET's compiler. That would raise the usual times, and let slowed
+    // purchases pass.
+    private async Task WarmUpAsync(int count)
+    {
+        List<double> medians = [];
+        while (medians is not [.., var earlier, var last] || last < WarmShare * earlier)
+        {
+            List<double> times = [];
+            await RefundBesidePurchasesAsync($"warm-up{medians.Count}", count, kills: false, times);
+            medians.Add(Percentile(times, 50));
+        }
+    }
 
     // The least that refunds can cost on this machine: one write for each, at their pace.
     private async Task WriteAsync(string show, int count)
