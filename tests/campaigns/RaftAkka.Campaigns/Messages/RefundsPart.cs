@@ -14,7 +14,7 @@ internal sealed class RefundsPart(MessageCluster cluster)
     private const int Rounds = 3;
     private const long DriverBytes = 200_000_000;
 
-    // The service is warm once a pass leaves more than this share of the purchases' median.
+    // The warm-up ends when the purchases' median is at least this share of the previous pass's.
     private const double WarmShare = 0.8;
 
     private static readonly TimeSpan PurchaseInterval = TimeSpan.FromMilliseconds(20);
