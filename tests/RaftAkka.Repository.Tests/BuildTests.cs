@@ -18,6 +18,22 @@ public sealed class BuildTests
         Assert.NotEqual(isRelease, namesFolder);
     }
 
+    // PackageTests pack all projects, but take too long for every commit.
+    [Fact]
+    [Needs(Need.Processes)]
+    public void A_library_that_depends_on_Akka_can_be_packed()
+    {
+        using var sdk = new SdkFolder();
+        var packages = sdk.NewFolder("packages");
+        var build = typeof(RaftNode).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!;
+
+        sdk.RunDotNet(
+            "msbuild", Checkout.PathOf("src/RaftAkka.Runtime"), "-t:Pack", "-p:NoBuild=true",
+            $"-p:Configuration={build.Configuration}", $"-p:PackageOutputPath={packages}");
+
+        Assert.Single(Directory.GetFiles(packages, "*.nupkg"));
+    }
+
     [Fact]
     [Needs(Need.Processes)]
     public void A_clone_in_a_folder_named_tests_builds_packages_and_only_warns_of_advisories()
