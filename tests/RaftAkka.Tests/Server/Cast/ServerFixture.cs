@@ -89,11 +89,12 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
 }
 
 /// <summary>An actor that only records its messages.</summary>
-internal sealed class RecordingActor : MinimalActorRef
+/// <param name="name">Actors with the same name are equal.</param>
+internal sealed class RecordingActor(string name = "noted") : MinimalActorRef
 {
     private readonly Queue<object> _messages = new();
 
-    public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "noted";
+    public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / name;
 
     public override IActorRefProvider Provider => throw new NotSupportedException("it is in no actor system");
 

@@ -1,7 +1,9 @@
 using RaftAkka.Log;
+using RaftAkka.Peers;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
+using RaftAkka.Testing.Disks;
 using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.Healing;
@@ -53,13 +55,17 @@ public sealed class NodeIdentityTests
         Assert.False(NodeWith(Settings with { Heals = false }).TryHeal(Damage));
         Assert.False(NodeWith(alone).TryHeal(Damage));
         Assert.False(withoutDiscovery.TryHeal(Damage));
+        Assert.Null(withoutDiscovery.NextStart(TimeSpan.Zero).Discover);
     }
 
     [Fact]
     public void Only_a_failure_that_shows_damage_is_healed()
     {
+        var failure = new UnusableLogException("The node stops.") { Damage = Damage };
+
         Assert.False(_node.TryHeal(new IOException("The disk is busy.")));
-        Assert.True(_node.TryHeal(new UnusableLogException("The node stops.") { Damage = Damage }));
+        Assert.True(_node.TryHeal(failure));
+        Assert.False(NodeWith(Settings with { Heals = false }).TryHeal(failure));
     }
 
     [Fact]
@@ -100,6 +106,52 @@ public sealed class NodeIdentityTests
         for (var minute = 1; minute <= repairs; minute++) _node.Change(Repair, TimeSpan.FromMinutes(minute));
 
         Assert.Equal(TimeSpan.FromMinutes(until), NextStart(minute: now).RejoinsAfter);
+    }
+
+    [Fact]
+    public void A_restart_on_the_same_disk_is_no_repair()
+    {
+        for (var start = 0; start < 20; start++) _node.Change(Repair with { NewDisk = null }, TimeSpan.Zero);
+
+        Assert.Equal(TimeSpan.Zero, NextStart().RejoinsAfter);
+    }
+
+    [Fact]
+    public void A_server_that_runs_beside_its_closed_log_keeps_the_proof_of_the_damage()
+    {
+        _node.TryHeal(Damage);
+        _node.TryHeal(Damage);
+
+        _node.OnReady();
+
+        Assert.Equal((Damage.Facts, true), _node.Damage);
+    }
+
+    [Fact]
+    public void A_derived_id_yields_to_any_id_in_the_log_and_keeps_its_name()
+    {
+        var node = NodeWith(Settings with { HasDerivedId = true });
+        Assert.True(node.NextStart(TimeSpan.Zero).AcceptsId!(new ServerId("cid")));
+
+        node.Change(new RestartAs(new ServerId("cid"), NewDisk: null), TimeSpan.Zero);
+
+        Assert.Equal(ServerStory.Sam, node.NameOf(new ServerId("cid")));
+        Assert.Equal(ServerFixture.Ann, node.NameOf(new ServerId("ann.gen2")));
+    }
+
+    [Theory, InlineData("sam:4053", true), InlineData("original:4053", false)]
+    public async Task Remembered_addresses_are_asked_unless_they_came_with_a_copy(string own, bool areAsked)
+    {
+        using var folder = new TempFolder();
+        var book = new AddressBook(folder["data"], configured: []);
+        book.Write([new MemberAddress(ServerStory.Sam, own), new MemberAddress(new("cid"), "cid:4053")]);
+        book.Flush();
+        var node = new NodeIdentity(
+            Settings, () => Task.FromResult<IReadOnlyList<string>>([]), book, ServerRules.Default);
+
+        var found = await node.NextStart(TimeSpan.Zero).Discover!();
+
+        Assert.Equal(areAsked, found.Contains("cid:4053"));
     }
 
     private static NodeIdentity NodeWith(RaftNodeSettings settings) =>

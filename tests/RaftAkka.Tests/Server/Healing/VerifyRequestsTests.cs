@@ -1,6 +1,6 @@
 using RaftAkka.Digests;
 using RaftAkka.Server.Healing;
-using RaftAkka.Server.Leadership;
+using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 using static RaftAkka.Tests.Server.Cast.ServerFixture;
@@ -19,11 +19,11 @@ public sealed class VerifyRequestsTests
     {
         _leader = new LeaderFixture(_sam);
         var (server, followers, own) = (_sam.Server, _leader.Followers, _leader.Keeper.Replica);
-        var automatic = new AutomaticRepairs(server, _sam.Members, followers, own, StreamTo);
+        var automatic = new AutomaticRepairs(server, _sam.Members, followers, own, _leader.RepairOf);
         var digests = new DigestLog(server, _leader.Proposals, _leader.Applier);
         _comparisons = new ReplicaComparisons(
             server, _sam.Members, followers, own, _leader.Installs, digests);
-        _requests = new VerifyRequests(server, followers, own, _comparisons, automatic, StreamTo);
+        _requests = new VerifyRequests(server, followers, own, _comparisons, automatic, _leader.RepairOf);
         _leader.Hears(Ann);
         _leader.Hears(Bea);
     }
@@ -105,8 +105,190 @@ public sealed class VerifyRequestsTests
         Assert.Equal(waits, _requests.Stream is not null);
     }
 
-    private RepairStream StreamTo(PeerProgress to) => new(
-        _sam.Server, _leader.Applier, _leader.Keeper, _leader.Proposals, to, _leader.Installs.OfferTo(to));
+    [Theory, InlineData(true), InlineData(false)]
+    public void An_outvoted_leader_never_spreads_its_state(bool hasBegun)
+    {
+        if (hasBegun) RepairsBea();
+        _leader.GetsVerdict(ReplicaState.Outvoted);
+        _sam.SentTo(Ann);
+
+        Asks(repair: Bea, force: true);
+        _comparisons.Beat();
+        _requests.Beat();
+
+        Assert.Null(_requests.Stream);
+        Assert.Empty(_sam.SentTo(Ann));
+    }
+
+    [Fact]
+    public void A_leader_that_the_first_comparison_outvotes_leaves_the_answer_to_the_next()
+    {
+        Asks(repair: Bea, force: true);
+
+        Compares(ann: "b", bea: "b");
+
+        _sam.Cora.HearsNothing();
+    }
+
+    [Fact]
+    public void A_second_client_waits_until_the_first_has_given_up()
+    {
+        var clem = new RecordingActor("clem");
+        var request = new VerifyReplicas(ServerStory.Cluster, ServerStory.Group, Ann, false);
+        RepairsBea();
+        _sam.Pass(1999);
+        _requests.OnRequest(request, clem);
+        Assert.NotNull(_requests.Stream);
+
+        _sam.Pass(1);
+        _requests.OnRequest(request, clem);
+
+        Assert.Null(_requests.Stream);
+    }
+
+    [Fact]
+    public void A_replaced_request_does_not_end_its_successor()
+    {
+        Asks(repair: Ann);
+        Asks(repair: Bea);
+
+        Compares(ann: "a", bea: "b");
+
+        _sam.Cora.HearsNothing();
+    }
+
+    [Fact]
+    public void A_follower_that_has_restarted_since_the_comparison_is_not_overruled()
+    {
+        Asks(repair: Bea, force: true);
+        Compares(ann: "b", bea: "c");
+        _sam.SentTo(Bea);
+        _leader.Hears(Bea, report => report with { Replica = ReplicaState.Restored });
+
+        _requests.Beat();
+        _leader.Hears(Bea);
+        _requests.Beat();
+
+        Assert.Empty(_sam.SentTo(Bea));
+    }
+
+    [Fact]
+    public void A_repair_sends_a_snapshot_until_its_follower_is_removed()
+    {
+        _leader.Applies();
+        RepairsBea();
+        _requests.Beat();
+        _sam.Machine.HearsAll();
+        _leader.CommitsProposals();
+        _leader.TakesSnapshot(Snapshot(2, 5));
+        _requests.Beat();
+        _sam.Streams.Hears<SendSnapshot>();
+
+        _leader.Followers.Drop(_leader.ProgressOf(Bea));
+        _requests.Beat();
+
+        Assert.Matches("it was removed", _sam.Cora.Hears<ReplicasVerified>().Problem);
+        _sam.Streams.Hears<StopSending>();
+    }
+
+    [Fact]
+    public void An_operators_repair_replaces_an_automatic_one()
+    {
+        _leader.Hears(Bea, report => report with { Replica = ReplicaState.Outvoted, Need = RepairNeed.Lost });
+        _requests.Beat();
+        Assert.NotNull(_requests.Stream);
+
+        Asks(repair: Ann);
+        _requests.Beat();
+
+        Assert.Null(_requests.Stream);
+    }
+
+    [Fact]
+    public void A_failed_snapshot_ends_an_automatic_repair()
+    {
+        _leader.Hears(Bea, report => report with { Replica = ReplicaState.Outvoted, Need = RepairNeed.Lost });
+        _requests.Beat();
+
+        _requests.OnSnapshotFailed("the disk is full");
+
+        Assert.Null(_requests.Stream);
+    }
+
+    [Theory, InlineData(4, 0), InlineData(5, -1)]
+    public void A_digest_of_another_term_or_round_outvotes_nobody(int term, int rounds)
+    {
+        Asks(repair: null);
+        _comparisons.Beat();
+        var ask = Assert.Single(_sam.SentTo(Ann).OfType<AskDigest>());
+        _leader.Keeper.Replica.OnComputed(new DigestComputed(ask, new Digest { Hash = "a" }));
+
+        foreach (var peer in _sam.Members.Others)
+            _comparisons.OnReply(new DigestReply(
+                _leader.HeaderOf(peer) with { Term = new Term(term) }, ask.Round + rounds, new() { Hash = "b" }));
+        _comparisons.Beat();
+
+        Assert.False(_leader.Keeper.Replica.IsOutvoted);
+        _sam.Cora.HearsNothing();
+    }
+
+    [Fact]
+    public void An_outvoted_leader_stops_sending_its_snapshot()
+    {
+        _leader.ProgressOf(Bea).StartInstalling(Snapshot(1, 5), _sam.MonotonicClock);
+        Asks(repair: null);
+        Compares(ann: "a", bea: "a");
+        _sam.Streams.HearsNothing();
+
+        Asks(repair: null);
+        Compares(ann: "b", bea: "b");
+
+        Assert.Equal([new StopSending(Bea)], _sam.Streams.HearsAll());
+    }
+
+    [Fact]
+    public void A_repeated_request_is_answered_once()
+    {
+        Asks(repair: null);
+        Asks(repair: null);
+        Compares(ann: "a", bea: "a");
+
+        _comparisons.Beat();
+
+        Assert.Single(_sam.Cora.HearsAll());
+        Assert.Empty(_sam.SentTo(Ann).OfType<AskDigest>());
+    }
+
+    [Fact]
+    public void An_incomplete_comparison_is_tried_three_times_and_judges_nobody_who_lags()
+    {
+        Asks(repair: null);
+        for (var attempt = 1; attempt <= 3; attempt++)
+        {
+            _sam.Cora.HearsNothing();
+            Compares(ann: "a", bea: null);
+            _comparisons.Beat();
+            Assert.Empty(_sam.SentTo(Ann).OfType<AskDigest>());
+            _sam.Pass(500);
+            foreach (var peer in _sam.Members.Others) _leader.Hears(peer);
+        }
+
+        _sam.Cora.Hears<ReplicasVerified>();
+        Assert.Empty(_sam.SentTo(Bea).OfType<DigestVerdict>());
+    }
+
+    [Fact]
+    public void A_follower_that_awaits_its_repair_stays_outvoted_and_is_logged_once()
+    {
+        RepairsBea();
+        Asks(repair: null);
+
+        Compares(ann: "a", bea: "");
+
+        var bea = _sam.Cora.Hears<ReplicasVerified>().Comparison.Servers.Single(one => one.Server == Bea);
+        Assert.Equal(ReplicaState.Outvoted, bea.State);
+        Assert.Single(_sam.Lines.With("bea"));
+    }
 
     private void Asks(ServerId? repair, bool force = false) => _requests.OnRequest(
         new VerifyReplicas(ServerStory.Cluster, ServerStory.Group, repair, force), _sam.Cora);
@@ -120,13 +302,16 @@ public sealed class VerifyRequestsTests
         Assert.NotNull(_requests.Stream);
     }
 
-    private void Compares(string ann, string bea)
+    /// <param name="ann">The hash of Ann's state.</param>
+    /// <param name="bea">The hash of Bea's state; null if she lags.</param>
+    private void Compares(string ann, string? bea)
     {
         _comparisons.Beat();
         var ask = Assert.Single(_sam.SentTo(Ann).OfType<AskDigest>());
         _leader.Keeper.Replica.OnComputed(new DigestComputed(ask, new Digest { Hash = "a" }));
         _comparisons.OnReply(new DigestReply(_leader.HeaderOf(Ann), ask.Round, new Digest { Hash = ann }));
-        _comparisons.OnReply(new DigestReply(_leader.HeaderOf(Bea), ask.Round, new Digest { Hash = bea }));
+        var ofBea = bea is null ? Digest.NotNow("it lags") : new Digest { Hash = bea };
+        _comparisons.OnReply(new DigestReply(_leader.HeaderOf(Bea), ask.Round, ofBea));
         _comparisons.Beat();
     }
 }

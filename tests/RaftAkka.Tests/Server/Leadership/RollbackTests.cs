@@ -162,6 +162,21 @@ public sealed class RollbackTests : ServerStory
     }
 
     /// <summary>Leads term 6 among Ann and Bea, whose disks are known; Ann has acknowledged the log up to an index.</summary>
+    [Fact]
+    public void A_follower_without_a_disk_id_cannot_be_marked_and_gets_its_lost_entries_again()
+    {
+        LeadsInHarmony(term: 6, log: [5, 5, 5]);
+        var round = AnnRejects(index: 4);
+
+        EventFilter.Error(contains: "ann had acknowledged all entries up to 4, but now lacks entry 2")
+            .ExpectOne(() => Ann.Rejects(6, Id(4, 6), Id(2, 0), round));
+
+        Disk.HearsNothing();
+        Assert.NotEmpty(Ann.HearsAll().OfType<AppendEntries>());
+        Ann.Rejects(6, Id(4, 6), Id(2, 0), round);
+        Assert.Contains(Ann.HearsAll(), message => message is AppendEntries { Previous.Index.Value: 1 });
+    }
+
     private void LeadsWithAnnUpTo(int index)
     {
         WinsTermSix();

@@ -128,6 +128,139 @@ public sealed class FoundingTests : ServerStory
         Assert.True(OwnAnswer().Members.IsEmpty);
     }
 
+    [Fact]
+    public void A_message_of_an_existing_cluster_forbids_init_although_all_answer_as_empty()
+    {
+        StartsEmpty();
+        TimWritesFor(Cluster, Group);
+        AssertInit(InitOutcome.Waiting, "has heard from an existing cluster, and asks the others");
+
+        Ann.Says(IsEmpty(Ann));
+        Bea.Says(IsEmpty(Bea));
+        Wait(1000);
+
+        AssertInit(InitOutcome.Refused, "A new cluster would lack all its data");
+        Assert.Equal(Standing.KnowsCluster, OwnAnswer().Standing);
+    }
+
+    [Theory, InlineData("other", "raft"), InlineData("story", "other")]
+    public void A_message_of_another_cluster_or_group_forbids_nothing(string cluster, string group)
+    {
+        HasListened(ofBea: IsEmpty(Bea));
+
+        TimWritesFor(new ClusterId(cluster), new GroupName(group));
+
+        AssertInit(InitOutcome.Founding, "(ann bea sam)");
+    }
+
+    [Fact]
+    public void A_server_that_knows_of_a_cluster_but_not_its_members_forbids_init()
+    {
+        HasListened(ofBea: IsEmpty(Bea) with { Standing = Standing.KnowsCluster });
+
+        AssertInit(InitOutcome.Refused, "data of an earlier cluster");
+    }
+
+    [Fact]
+    public void A_server_that_is_meant_to_join_founds_nothing_and_takes_no_list()
+    {
+        Settings = Settings with { Joins = true };
+        HasListened(ofBea: IsEmpty(Bea) with { Standing = Standing.Founds, Members = Members("ann bea sam") });
+
+        AssertInit(InitOutcome.Refused, "raft.join");
+        Assert.True(OwnAnswer().Members.IsEmpty);
+    }
+
+    [Fact]
+    public void A_repaired_server_founds_nothing()
+    {
+        Settings = Settings with { Server = new ServerId("sam.gen2") };
+        NextStart = new ServerStart();
+        StartsEmpty();
+
+        AssertInit(InitOutcome.Refused, "data of an earlier cluster");
+    }
+
+    [Fact]
+    public void A_member_answers_init_with_its_members_and_tells_others_of_its_cluster()
+    {
+        var members = OfMembers(1, 5, Members("ann bea sam"));
+        Starts(servers: 1);
+        Disk.Hears<OpenLog>();
+        Disk.Says(Disk.Opened(term: 5, vote: null, LogSlice.Of(members), cached: 1) with
+        {
+            Configurations = [(members.Index, members.Payload)],
+        });
+        OpensSnapshots(newest: null);
+
+        AssertInit(InitOutcome.Exists, "(ann bea sam)");
+        Assert.Equal(Standing.KnowsCluster, OwnAnswer().Standing);
+    }
+
+    [Fact]
+    public void Init_waits_for_discovery()
+    {
+        NextStart = new() { Discover = () => new TaskCompletionSource<IReadOnlyList<string>>().Task };
+        HasListened(ofBea: IsEmpty(Bea));
+
+        AssertInit(InitOutcome.Waiting, "it has no addresses yet");
+    }
+
+    [Theory, InlineData(false, "(ann bea)"), InlineData(true, "all servers are spares")]
+    public void A_spare_founds_a_cluster_of_the_others(bool areAllSpares, string facts)
+    {
+        Settings = Settings with { Spares = ["sam:4053"] };
+        StartsEmpty();
+        foreach (var peer in new[] { Ann, Bea }) peer.Says(IsEmpty(peer) with { IsSpare = areAllSpares });
+        Wait(1000);
+
+        AssertInit(areAllSpares ? InitOutcome.Refused : InitOutcome.Founding, facts);
+    }
+
+    [Fact]
+    public void A_list_that_lacks_this_server_is_not_taken()
+    {
+        StartsEmpty();
+
+        Ann.Says(IsEmpty(Ann) with { Standing = Standing.Founds, Members = Members("ann bea") });
+
+        Assert.True(OwnAnswer().Members.IsEmpty);
+    }
+
+    [Fact]
+    public void A_server_with_a_list_in_its_settings_takes_no_other_and_drops_it_when_it_sees_a_cluster()
+    {
+        Settings = Settings with { Servers = [] };
+        Follows(term: 0);
+        Wait(31_000);
+        Ann.Says(IsEmpty(Ann) with { Standing = Standing.Founds, Members = Members("ann sam") });
+        Assert.Equal("(ann bea sam)", $"{OwnAnswer().Members}");
+
+        Bea.Says(new JoinAnswer(Bea.Header(5), Standing.KnowsCluster, At(4), Members("bea cid")));
+        Wait(250);
+
+        Assert.True(OwnAnswer().Members.IsEmpty);
+    }
+
+    [Fact]
+    public void The_only_server_of_its_list_does_not_lead_if_a_cluster_writes_to_it_first()
+    {
+        Settings = Settings with { Servers = [] };
+        NextStart = new() { Discover = () => Task.FromResult<IReadOnlyList<string>>([]) };
+        StartsEmpty();
+
+        TimWritesFor(Cluster, Group);
+        Wait(5000);
+
+        Assert.Equal((ServerRole.Follower, 0), Role());
+        Assert.Matches("It will rejoin the existing cluster", string.Join('\n', Status().Problems));
+        AssertInit(InitOutcome.Refused, "a server of an existing cluster");
+    }
+
+    private void TimWritesFor(ClusterId cluster, GroupName group) => Tim.Says(new RequestPreVote(
+        Tim.Header(5) with { Cluster = cluster, Group = group, Founding = new FoundingId(77) },
+        new Term(6), Id(4, 5)));
+
     private static JoinAnswer IsEmpty(Peer peer) =>
         new(peer.Header(0), Standing.Unfounded, LogIndex.Zero, Configuration.Empty);
 

@@ -4,7 +4,6 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
-using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.Startup;
@@ -12,7 +11,7 @@ namespace RaftAkka.Tests.Server.Startup;
 /// <summary>Stale reads at an empty server that has a backup target, and has heard of no cluster.</summary>
 public sealed class ReadsBeforeRestoreTests : ServerStory
 {
-    private readonly Target _target = new();
+    private readonly TaskCompletionSource<TargetListing> _listing = new();
 
     [Fact]
     public void Reads_and_polls_are_refused_even_if_the_target_is_empty()
@@ -29,7 +28,7 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
     {
         HasListened(restore: "latest");
 
-        _target.Listing.SetException(new IOException("access denied"));
+        _listing.SetException(new IOException("access denied"));
         Wait(1000);
 
         RefusesReads();
@@ -72,7 +71,7 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
         Settings = Settings with { BackupTarget = "backups", BackupRestore = restore };
         NextStart = new ServerStart
         {
-            Backups = _target,
+            Backups = new FakeRestoreSource { Listing = _listing.Task },
             Discover = () => Task.FromResult<IReadOnlyList<string>>([Ann.Address, Bea.Address]),
         };
         Starts();
@@ -84,7 +83,7 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
 
     private void TargetHasNoBackups(params SiblingFacts[] siblings)
     {
-        _target.Listing.SetResult(new TargetListing(new BackupCatalogue(Group, []), siblings));
+        _listing.SetResult(new TargetListing(new BackupCatalogue(Group, []), siblings));
         Wait(1000);
     }
 
@@ -96,36 +95,5 @@ public sealed class ReadsBeforeRestoreTests : ServerStory
         Machine.HearsNothing();
         Assert.Equal((1, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
         Assert.Equal((2, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
-    }
-
-    private sealed class Target : IRestoreSource
-    {
-        public TaskCompletionSource<TargetListing> Listing { get; } = new();
-
-        public BackupHistory? Silent => null;
-
-        public string? Progress => null;
-
-        public bool HasStartedEmpty { get; private set; }
-
-        public void OnEmptyStart() => HasStartedEmpty = true;
-
-        public Task<TargetListing> ListAsync() => Listing.Task;
-
-        public Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity) =>
-            throw new NotSupportedException();
-
-        public void Adopt(BackupHistory? silent) => throw new NotSupportedException();
-
-        public void Discard()
-        {
-        }
-
-        public void AwaitCleanUp()
-        {
-        }
-
-        public Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses) =>
-            throw new NotSupportedException();
     }
 }
