@@ -39,6 +39,7 @@ public static class ReferenceConfig
         var stop = Units.Duration(NodeShutdown.BackupsLimit + NodeShutdown.FilesLimit);
         return ConfigurationFactory.ParseString($"""
             {NodeRemoting.Hocon(settings)}
+            akka.loggers = ["RaftAkka.NodeLogger, RaftAkka"]
             akka.remote.trusted-selection-paths = [{paths}]
             akka.coordinated-shutdown.phases.before-actor-system-terminate.timeout = {stop}
             """).WithFallback(Node);
