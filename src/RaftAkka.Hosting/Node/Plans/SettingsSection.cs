@@ -40,7 +40,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     {
         if (Units.TryDuration(WithSeconds(text), out var duration)) set(duration.Value);
         else found.Mistakes.Add(
-            $"{name} is '{text}'. Expected a duration like 5 s or 00:00:05.{Quotes.NoteOn(text)}");
+            $"{name} is '{text}'. Expected a duration like 5 s or 00:00:05. The units are "
+            + $"{Units.OfDurations}.{Quotes.NoteOn(text)}");
     });
 
     public SettingsSection Switch(string name, Action<bool> set) => Text(name, text =>
