@@ -12,8 +12,8 @@ using RaftAkka.Tool.Output;
 namespace RaftAkka.Persistence.Server;
 
 /// <summary>
-/// The verb <c>reminders</c>. The word <c>cancel</c> is an argument and no verb of its own, because alone it
-/// is the name of a recipient.
+/// The <c>reminders</c> subcommand. <c>cancel</c> is parsed as an argument, not as a nested subcommand,
+/// because <c>reminders cancel</c> alone lists the reminders of a recipient named "cancel".
 /// </summary>
 internal sealed class ReminderVerb(ToolConsole console)
 {
@@ -44,7 +44,7 @@ internal sealed class ReminderVerb(ToolConsole console)
     private static bool IsActor(string recipient) =>
         recipient != "" && !recipient.Contains('/', StringComparison.Ordinal);
 
-    // The empty text stands for all recipients.
+    // The empty string selects all recipients, and "TYPE/" selects all entities of one type.
     private static bool IsMany(string recipient) =>
         recipient.IndexOf('/', StringComparison.Ordinal) == recipient.Length - 1;
 
@@ -137,7 +137,8 @@ internal sealed class ReminderVerb(ToolConsole console)
         if (dropsMessages && key is not null)
             throw ToolException.Usage("--messages is only for a cancel without a key.");
 
-        // The journal stores a message as a reminder, but an operator who clears timers must lose no payment.
+        // The journal stores pending messages as reminders. Keep them unless --messages or a key is given, so
+        // that an operator who clears timers does not lose, say, a payment.
         var (canceled, messages, hasSpared) = (0L, 0L, false);
         var selection = key is null ? Read(run, recipient, long.MaxValue) : Select(run, recipient, key);
         await foreach (var some in selection.Chunk(ReminderCalls.CancelsMax))

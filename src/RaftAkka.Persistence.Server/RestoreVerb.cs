@@ -9,7 +9,10 @@ using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verb <c>restore</c>, for the directory of an application or of a journal alone.</summary>
+/// <summary>
+/// The <c>restore</c> subcommand. It restores the data directory of an application or of a standalone
+/// journal.
+/// </summary>
 internal sealed class RestoreVerb(ToolConsole console)
 {
     private const string Description =

@@ -9,8 +9,8 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Persistence.Server;
 
 /// <summary>
-/// A temporary copy of a restored directory in which no server has run. A server in the directory itself
-/// would become a cluster of one, which the other restored servers could never join.
+/// A temporary copy of a restored directory in which no server has run yet. Starting a server in the original
+/// would form a one-server cluster, which the other restored servers could never join.
 /// </summary>
 internal sealed class RestoredBackup : IDisposable
 {
@@ -22,10 +22,12 @@ internal sealed class RestoredBackup : IDisposable
         data is { JournalEnd: not null, Members: null, Snapshots: [_] }
         && (data.Last == data.Base || HasOnlyPause(data));
 
-    /// <summary>A client of the copy. It refuses changes, which would vanish with the copy.</summary>
+    /// <summary>
+    /// Wraps a client of the copy so that it rejects writes, which would be lost with the copy.
+    /// </summary>
     public static IRaftClient ReadOnly(IRaftClient raft, string directory) => new Reader(raft, directory);
 
-    /// <summary>Restores the directory's snapshot again, for an embedded server.</summary>
+    /// <summary>Restores the directory's snapshot into the copy, for an embedded server to run on.</summary>
     public void CopyFrom(DataReport data) => Restoration.Run(
         Path.Combine(data.Directory, SnapshotFileNames.Directory, data.Snapshots[0].Name), CopyPath,
         new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId),
@@ -33,7 +35,8 @@ internal sealed class RestoredBackup : IDisposable
 
     public void Dispose() => _copy.Delete(recursive: true);
 
-    // A backup file that was restored under a new name has no restore note, and is always paused.
+    // Whether the only log entry after the snapshot is the pause that the restore appended. A backup file
+    // that was restored under a new name has no restore note, and is always paused.
     private static bool HasOnlyPause(DataReport data)
     {
         using var snapshots =

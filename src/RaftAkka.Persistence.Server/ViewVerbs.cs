@@ -13,7 +13,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verb <c>views</c>, with the verbs below it.</summary>
+/// <summary>The <c>views</c> subcommand and its nested subcommands.</summary>
 internal sealed class ViewVerbs(ToolConsole console)
 {
     private const string Statuses = " Exit status 0: done; 1: no such view or instance, or refused; 2: "
@@ -97,7 +97,7 @@ internal sealed class ViewVerbs(ToolConsole console)
             + "letters, digits, dots, dashes or underscores.");
     }
 
-    // What has vanished since the listing needs no removal.
+    // It is not an error if the view or copy to remove has disappeared since it was listed.
     private static async Task ExecuteAsync(VerbRun run, ViewCommand command)
     {
         var reply = await run.Journal.ExecuteAsync(command, run.Stop);
@@ -119,7 +119,8 @@ internal sealed class ViewVerbs(ToolConsole console)
         return skips.FindAll(one => one.View == name);
     }
 
-    // A stuck instance polls the journal every second.
+    // Waits up to five seconds for an instance to use the skip. A stuck instance polls the journal every
+    // second.
     private static async Task<ViewSkip?> AwaitUseAsync(VerbRun run, string name, long offset)
     {
         for (var waited = Stopwatch.StartNew(); ; await Task.Delay(TimeSpan.FromMilliseconds(100), run.Stop))
@@ -173,7 +174,8 @@ internal sealed class ViewVerbs(ToolConsole console)
             throw ToolException.Failed(MessageText.Line(e.Message));
         }
 
-        // The instances decide whether they use the skip, so a mistyped offset has no effect. Say so.
+        // An instance only uses the skip if it fails at that event, so a mistyped offset has no effect. Tell
+        // the operator whether the skip was used.
         var skip = await AwaitUseAsync(run, name, offset);
         var (isUsed, laterEvents) = (skip?.IsUsed is true, skip?.CoversLater is true);
         Write(
