@@ -4,26 +4,28 @@ using RaftAkka.Persistence.Moving;
 namespace RaftAkka.Persistence;
 
 /// <summary>
-/// Copies a journal out as it is stored, without the application's classes. If the journal changes
-/// meanwhile, the copy fails with an <see cref="InvalidOperationException"/> and leaves nothing behind.
+/// Exports a journal in its stored form, without needing the application's classes. If the journal changes
+/// meanwhile, the export fails with an <see cref="InvalidOperationException"/> and leaves nothing behind.
 /// </summary>
 /// <param name="system">An actor system with the journal's section.</param>
 /// <param name="sourcePluginId">The path of that section.</param>
 public sealed class JournalExport(ActorSystem system, string sourcePluginId = RaftPersistence.JournalPluginId)
 {
     /// <summary>
-    /// Leaves out what the SQL tables cannot hold: adapters' manifests, writer ids, headers, idempotency
-    /// keys, and a restore's gap.
+    /// Omits what the SQL tables cannot hold: adapters' manifests, writer ids, headers, idempotency keys, and
+    /// the offset gaps left by restores.
     /// </summary>
     public bool DropMetadata { get; init; }
 
     /// <summary>Leaves the reminders out of a copy to SQL, which has no table for them.</summary>
     public bool DropReminders { get; init; }
 
-    /// <summary>Leaves what the journal stores for projections and views out of a copy to SQL.</summary>
+    /// <summary>Omits the stored state of projections and views from an export to SQL.</summary>
     public bool DropProjections { get; init; }
 
-    /// <summary>Writes a new file that only its owner can read, as the tool's <c>export</c> does.</summary>
+    /// <summary>
+    /// Writes a new file that only its owner can read, like <c>raftakka-journal export</c>.
+    /// </summary>
     public Task<JournalImportResult> ToFileAsync(
         string path, CancellationToken cancellationToken = default) =>
         JournalCopy.Start(() =>
@@ -32,7 +34,10 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
             return CopyTo(file, cancellationToken);
         });
 
-    /// <summary>Fills the tables of Akka.Persistence.Sql, whose two sections the system must have.</summary>
+    /// <summary>
+    /// Fills the tables of Akka.Persistence.Sql. The actor system must have that plugin's journal and
+    /// snapshot store sections.
+    /// </summary>
     public Task<JournalImportResult> ToSqlAsync(
         string journalPluginId, string snapshotPluginId, CancellationToken cancellationToken = default) =>
         JournalCopy.Start(() =>

@@ -9,9 +9,9 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Persistence;
 
 /// <summary>
-/// Makes the <c>keys</c> of <c>raft.tls.access</c> the beginnings of persistence ids, and of the
-/// recipients of reminders. Queries by tag, of all events and of the ids span all ids, so they need a rule
-/// without <c>keys</c>. The plugin's servers use it.
+/// Interprets the <c>keys</c> of <c>raft.tls.access</c> as prefixes of persistence ids and of reminder
+/// recipients. Queries by tag, of all events and of persistence ids span all ids, so they need a rule without
+/// <c>keys</c>. The plugin's servers use this policy.
 /// </summary>
 public sealed class JournalPolicy : IKeyPolicy
 {

@@ -33,7 +33,7 @@ public sealed class RaftJournal : AsyncWriteJournal
         _writer = new EventWriter(() => _connection.Client, encoder);
         _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped)
         {
-            // The timeout is longer while recoveries are held.
+            // Read the timeout anew for each replay, because it is longer while recoveries are held.
             OpenWindow = () =>
                 ReplayWindow.Of(ActorHistory.Current, config.GetTimeSpan("recovery-event-timeout")),
         };
@@ -49,7 +49,8 @@ public sealed class RaftJournal : AsyncWriteJournal
         var replay = _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, deliver);
         if (replay.IsCompleted || ActorHistory.Current is not { } recovery) return replay;
 
-        // Akka sends the replay's last message while this task completes.
+        // Akka sends the replay's last message synchronously when `reported` completes, so recovery.Replay
+        // completes only after that message is in the mailbox.
         var reported = new TaskCompletionSource();
         recovery.Replay = replay.ContinueWith(reported.SetFromTask, TaskScheduler.Default);
         return reported.Task;

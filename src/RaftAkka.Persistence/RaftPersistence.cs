@@ -14,7 +14,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;
 
-/// <summary>The extension of an actor system that uses the plugins with plain HOCON.</summary>
+/// <summary>The Akka extension for an actor system that configures the plugins with plain HOCON.</summary>
 public sealed class RaftPersistence : IExtension
 {
     /// <summary>The path of the journal's section.</summary>
@@ -42,8 +42,8 @@ public sealed class RaftPersistence : IExtension
 
     /// <summary>
     /// Adds the defaults to an actor system, and starts the journal <see cref="JournalPluginId"/> if its
-    /// section is set. Otherwise a journal starts with its first use, which is too late for a server that
-    /// others need.
+    /// section is set. Without this call, a journal starts on first use, which is too late for a server that
+    /// other nodes need.
     /// </summary>
     /// <exception cref="RaftConfigurationException">
     /// The section has mistakes; the message lists them.
@@ -53,8 +53,8 @@ public sealed class RaftPersistence : IExtension
         system.WithExtension<RaftPersistence, RaftPersistenceProvider>();
 
     /// <summary>
-    /// Starts a journal unless it runs, and returns its client: for the status, for backups, and for a <see
-    /// cref="RaftAdminClient"/>. The plugins share it, so do not dispose it.
+    /// Starts a journal if necessary, and returns its client, for use with the status, backups and a
+    /// <see cref="RaftAdminClient"/>. The plugins share the client, so do not dispose it.
     /// </summary>
     /// <param name="journalPluginId">The path of the journal's section.</param>
     /// <exception cref="RaftConfigurationException">
@@ -79,7 +79,7 @@ public sealed class RaftPersistence : IExtension
     }
 
     /// <summary>
-    /// Starts a journal unless it runs, and returns its server in this process, to stop and start it.
+    /// Starts a journal if necessary, and returns its server in this process, which you can stop and start.
     /// </summary>
     /// <param name="journalPluginId">The path of the journal's section.</param>
     /// <exception cref="InvalidOperationException">This process has only a client of the journal.</exception>
@@ -92,7 +92,7 @@ public sealed class RaftPersistence : IExtension
 
     /// <summary>
     /// Removes a persistence id with its events, tags, snapshots and reminders. A running actor with that id
-    /// restarts without them. The bytes leave the disks within a week, or with
+    /// restarts without them. The bytes are removed from the disks within a week, or when you call
     /// <see cref="PurgeAsync"/>.
     /// </summary>
     /// <remarks>
@@ -131,9 +131,9 @@ public sealed class RaftPersistence : IExtension
     }
 
     /// <summary>
-    /// For a test: compares this application's release with the catalog in a backup, as its start in
+    /// For tests: compares this application's release with the catalog in a backup, as its startup in
     /// production will. Start the application on an empty temporary directory first. This call restores the
-    /// backup into another temporary directory, which no handler, view or delivery ever sees.
+    /// backup into another temporary directory, on which no handler, view or delivery ever runs.
     /// </summary>
     /// <param name="backup">
     /// A backup file, or a backup target: a folder, or <c>s3://bucket/prefix</c>. It is only read.
@@ -197,7 +197,7 @@ public sealed class RaftPersistence : IExtension
 }
 
 /// <summary>
-/// Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftPersistence.Get"/>.
+/// List this class in <c>akka.extensions</c> instead of calling <see cref="RaftPersistence.Get"/>.
 /// </summary>
 public sealed class RaftPersistenceProvider : ExtensionIdProvider<RaftPersistence>
 {

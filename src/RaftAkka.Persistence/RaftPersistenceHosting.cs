@@ -35,9 +35,12 @@ public static partial class RaftPersistenceHosting
 
     /// <summary>Stores events and snapshots in an embedded server or in a cluster.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="configuration">
+    /// The root configuration, which is needed for the order of its sources.
+    /// </param>
     /// <param name="sectionName">
-    /// The path of the section, such as <c>Journal</c>. Its keys are those of the call with a section.
+    /// The path of the section, such as <c>Journal</c>. It has the same keys as in the overload that takes a
+    /// section.
     /// </param>
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
@@ -120,14 +123,14 @@ public static partial class RaftPersistenceHosting
     }
 
     /// <summary>
-    /// Lets the application replace or drop the stored events that cannot be deserialized, alike for actors,
-    /// queries, projections and views.
+    /// Registers an upcaster, which replaces or drops stored events that cannot be deserialized. It applies
+    /// to actors, queries, projections and views alike.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="mend">
-    /// Returns the event to use instead, which then passes the event adapters, or null for none. For an event
-    /// that it does not know, it throws <see cref="UnreadableEvent.Error"/>. The stored bytes do not change,
-    /// so it must give the same answer each time, on any thread.
+    /// Returns the replacement event, which then goes through the event adapters, or null to drop the event.
+    /// For an event that it does not know, it should throw <see cref="UnreadableEvent.Error"/>. The stored
+    /// bytes do not change, so it must return the same result each time, on any thread.
     /// </param>
     /// <returns>The same builder.</returns>
     /// <exception cref="InvalidOperationException">The builder has an event mender already.</exception>

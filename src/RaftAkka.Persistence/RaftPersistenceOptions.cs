@@ -8,11 +8,12 @@ namespace RaftAkka.Persistence;
 
 /// <summary>
 /// The options of <c>WithRaftPersistence</c>. They take precedence over the journal's section in the
-/// application's HOCON, and that over <see cref="ConfigFile"/>.
+/// application's HOCON, which takes precedence over <see cref="ConfigFile"/>.
 /// </summary>
 public sealed class RaftPersistenceOptions
 {
-    // After an empty variable, a server would become a client, or each copy would have a journal of its own.
+    // ifEmpty rejects empty values. Otherwise an empty environment variable would turn a server into a
+    // client, or give each instance its own journal.
     private static readonly OptionTable<RaftPersistenceOptions> Table =
         new OptionTable<RaftPersistenceOptions>()
             .Text(
@@ -39,8 +40,8 @@ public sealed class RaftPersistenceOptions
     private readonly SectionValues _configured = new();
 
     /// <summary>
-    /// The directory of the server in this process; empty for a client. Without <see cref="Members"/> or
-    /// <see cref="Servers"/>, the server is embedded: it is alone, and has no port.
+    /// The data directory of the server in this process; empty for a client. Without <see cref="Members"/> or
+    /// <see cref="Servers"/>, the server is embedded: it is the only member, and has no port.
     /// </summary>
     public string DataDirectory { get; set; } = "";
 
@@ -120,7 +121,7 @@ public sealed class RaftPersistenceOptions
     /// <summary>See <see cref="RaftNodeSettings.BackupRestore"/>. Default: no restore.</summary>
     public string? BackupRestore { get; set; }
 
-    /// <summary>The last word in the paths of the three plugins. Default <c>raft</c>.</summary>
+    /// <summary>The last segment of the three plugins' HOCON paths. Default <c>raft</c>.</summary>
     public string Identifier { get; set; } = "raft";
 
     /// <summary>
@@ -136,7 +137,7 @@ public sealed class RaftPersistenceOptions
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
     /// <remarks>
-    /// The health check sends a write that changes nothing; without the role <c>write</c>, a read. It is
+    /// The health check sends a no-op write, or a read if the client lacks the role <c>write</c>. It reports
     /// degraded once the server in this process has failed, and while its backups fail.
     /// </remarks>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
@@ -150,7 +151,7 @@ public sealed class RaftPersistenceOptions
     /// <summary>These options as a source of the journal's settings.</summary>
     internal SettingValues Values => _configured.Below(Table.ValuesOf(this));
 
-    /// <summary>Fills the options from a section, and returns the check for the start.</summary>
+    /// <summary>Fills the options from a section, and returns the check to run at startup.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     internal SectionCheck Read(IConfigurationSection section, IConfiguration? root = null)
     {

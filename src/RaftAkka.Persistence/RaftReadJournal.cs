@@ -25,9 +25,9 @@ namespace RaftAkka.Persistence;
 /// Servers push the events of live queries, which outlast outages and never skip or repeat an event.
 /// </summary>
 /// <remarks>
-/// An envelope has the event's tags, and the writer's time in ticks of UTC. A slow consumer holds one page,
-/// of 64 KiB or one event. A query fails if it starts beyond the end, or has already seen events that the
-/// journal has lost. No supervision strategy resumes it then.
+/// An envelope has the event's tags, and the writer's timestamp in UTC ticks. A slow consumer buffers one
+/// page, which is 64 KiB or one event. A query fails if it starts beyond the journal's end, or has already
+/// seen events that the journal has lost. No supervision strategy can resume it after such a failure.
 /// </remarks>
 public sealed class RaftReadJournal :
     IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery,

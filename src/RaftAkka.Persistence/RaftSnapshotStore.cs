@@ -38,7 +38,8 @@ public sealed class RaftSnapshotStore : SnapshotStore
     {
         try
         {
-            // An actor that has restarted during a replay would take the rest of that for its new one.
+            // Wait for the previous replay to end. If the actor restarted during that replay, it would
+            // mistake the remaining messages for its new replay.
             if (ActorHistory.Current is { } actor)
                 await actor.Replay.WaitAsync(cancellationToken).ConfigureAwait(false);
 
@@ -80,8 +81,8 @@ public sealed class RaftSnapshotStore : SnapshotStore
     {
         ArgumentNullException.ThrowIfNull(metadata);
 
-        // Right after a failed save, Akka deletes its number to remove a partial write. Saves are atomic
-        // here, and the number may be that of an acknowledged snapshot.
+        // Ignore the delete that Akka issues after a failed save to remove a partial write. Saves are atomic
+        // here, and an earlier, acknowledged snapshot may have the same sequence number.
         if (ReferenceEquals(Interlocked.Exchange(ref _failedSave, null), metadata)) return Task.CompletedTask;
 
         var latest = metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp;

@@ -5,8 +5,8 @@ using Akka.Dispatch.MessageQueues;
 namespace RaftAkka.Persistence.AkkaInternals;
 
 /// <summary>
-/// The mailbox and the behaviour of an actor in this process, which stays equal over its restarts. Take
-/// messages, invoke it and change its behaviour only on the actor's thread.
+/// Gives access to the mailbox and behaviour of a local actor. Values for the same actor are equal across its
+/// restarts. Dequeue messages, invoke the actor and change its behaviour only on its own thread.
 /// </summary>
 internal readonly record struct LocalCell
 {
@@ -32,7 +32,7 @@ internal readonly record struct LocalCell
 
     public ActorTaskScheduler TaskScheduler => _cell.TaskScheduler;
 
-    /// <returns>Null unless the reference is that of a local actor that has got its mailbox.</returns>
+    /// <returns>Null unless the reference points to a local actor whose mailbox has been created.</returns>
     public static LocalCell? Of(IActorRef? actor) =>
         actor is ActorRefWithCell { Underlying: ActorCell cell } ? new LocalCell(cell) : null;
 

@@ -10,10 +10,11 @@ using RaftAkka.Persistence.Snapshots;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// What one persistent actor knows of its events since its recovery. Its requests carry that, so they fail
-/// if an erase, a restore or a recovery has removed any of them, even if another actor has written the same
-/// numbers again. Its deletes also fail if its last snapshot is lost, because they rely on that one. Akka
-/// does not tell a plugin's methods the actor, so it flows with the asynchronous call.
+/// Tracks what one persistent actor has read and written since its recovery. The actor's requests carry this
+/// information, so they fail if an erasure, a restore or a forced recovery has removed any of its events,
+/// even if another actor has reused the sequence numbers. Its deletes also fail if its last snapshot is lost,
+/// because they rely on that snapshot. Akka does not pass the actor to a plugin's methods, so the history
+/// flows with the call in an <c>AsyncLocal</c>.
 /// </summary>
 internal sealed class ActorHistory(string id)
 {
@@ -28,7 +29,7 @@ internal sealed class ActorHistory(string id)
     private long _highest;
     private long _snapshot;
 
-    // The offset of the last event that it has read, unless it has written one since.
+    // The offset of the last event that the actor has read; null if it has written an event since.
     private long? _lastEventOffset;
     private long _recoveredSnapshot;
     private SnapshotLoad _load;
@@ -37,14 +38,15 @@ internal sealed class ActorHistory(string id)
 
     private enum SnapshotLoad
     {
-        /// <summary>The actor has asked none of our stores.</summary>
+        /// <summary>The actor has not requested a snapshot from a RaftAkka snapshot store.</summary>
         None,
 
-        /// <summary>Its recovery has bounds, so it may pass over a snapshot.</summary>
+        /// <summary>The actor's recovery has bounds, so it may skip a snapshot.</summary>
         Bounded,
 
         /// <summary>
-        /// It has asked for the newest one. With <c>snapshot-is-optional</c>, that may fail.
+        /// The actor has requested the newest snapshot. With <c>snapshot-is-optional</c>, it recovers even if
+        /// that load fails.
         /// </summary>
         Asked,
 
@@ -56,28 +58,31 @@ internal sealed class ActorHistory(string id)
     /// <summary>Whether the recovery began with the newest snapshot, or found that there is none.</summary>
     public bool HasNewestSnapshot => _load == SnapshotLoad.Newest;
 
-    /// <summary>Whether the actor's next number may be at or below that of a stored snapshot.</summary>
+    /// <summary>Whether the actor's next sequence number may be at or below a stored snapshot's.</summary>
     public bool MayHaveSkippedSnapshot => _load is SnapshotLoad.Bounded or SnapshotLoad.Asked;
 
-    /// <summary>Null unless the actor has loaded a snapshot from one of our stores.</summary>
+    /// <summary>Null unless the actor has loaded a snapshot from a RaftAkka snapshot store.</summary>
     public JournalAtLoad? Loaded { get; set; }
 
     /// <summary>
-    /// Whether this is the first load of a persistent actor, which begins its recovery. A running actor may
-    /// load snapshots too, and events that came with those would be stale at its restart.
+    /// Whether this is the persistent actor's first snapshot load, which begins its recovery. Only that load
+    /// prefetches events: a running actor may load snapshots too, and events prefetched then would be stale
+    /// at its restart.
     /// </summary>
     public bool IsFirstRecovery { get; private init; }
 
-    /// <summary>Ends when the actor's mailbox has all messages of its latest replay.</summary>
+    /// <summary>Completes when all messages of the actor's latest replay are in its mailbox.</summary>
     public Task Replay { get; set; } = Task.CompletedTask;
 
     /// <summary>The actor; null until it asks the journal for its events.</summary>
     public IActorRef? Actor { get; private set; }
 
-    /// <summary>A snapshot with a later time is another writer's.</summary>
+    /// <summary>A snapshot with a later timestamp than this was saved by another writer.</summary>
     public long SnapshotTicks { get; private set; } = DateTimeOffset.UtcNow.Ticks;
 
-    /// <summary>Handles a message of a plugin, on behalf of the actor that has sent it.</summary>
+    /// <summary>
+    /// Handles a message to a plugin, with <c>Current</c> set to the sending actor's history.
+    /// </summary>
     public static bool Receive(object message, IActorRef sender, Func<bool> receive)
     {
         var actor = message switch
@@ -126,7 +131,7 @@ internal sealed class ActorHistory(string id)
     /// <summary>The history of the actor whose message a plugin is handling.</summary>
     public static ActorHistory? Current => Caller.Value;
 
-    /// <summary>The history of the actor whose request this is; null for other requests.</summary>
+    /// <summary>The calling actor's history; null if no actor of this journal and id is calling.</summary>
     public static ActorHistory? Of(JournalClient journal, ReadOnlySpan<byte> id) =>
         Caller.Value?.IfAbout(journal, id);
 
@@ -134,7 +139,7 @@ internal sealed class ActorHistory(string id)
     public static ActorHistory? OfActor(IActorRef? actor) =>
         actor is not null && ByActor.TryGetValue(actor, out var history) ? history : null;
 
-    /// <summary>This history, unless it is that of another journal or id.</summary>
+    /// <summary>Returns this history, or null if it belongs to another journal or persistence id.</summary>
     public ActorHistory? IfAbout(JournalClient journal, ReadOnlySpan<byte> id) =>
         (_journal ?? journal) == journal && id.SequenceEqual(_name) ? this : null;
 
@@ -147,7 +152,9 @@ internal sealed class ActorHistory(string id)
         }
     }
 
-    /// <summary>The number of the actor's last event; null before the recovery's first page.</summary>
+    /// <summary>
+    /// The sequence number of the actor's last event; null before the recovery's first page.
+    /// </summary>
     public long? Highest
     {
         get
@@ -157,22 +164,23 @@ internal sealed class ActorHistory(string id)
     }
 
     /// <summary>
-    /// The last number that the actor's state has from the journal or from its snapshot. Its own last number
-    /// is higher after a rejected event. Null before the recovery's first page.
+    /// The highest sequence number that the actor's state includes, from the journal or from its snapshot.
+    /// After a rejected event, the actor's own counter is higher. Null before the recovery's first page.
     /// </summary>
     public long? Known => Highest is { } highest ? Math.Max(highest, _recoveredSnapshot) : null;
 
     /// <summary>
-    /// The highest number that its writes may require of the id's events. A snapshot in the same journal can
-    /// be ahead of them, whereas one in another store may have events that the journal has lost.
+    /// The highest sequence number that the actor's writes may require the journal to have. A snapshot in the
+    /// same journal does not count, because it can be ahead of the events. A snapshot in another store
+    /// counts, because it may include events that the journal has lost.
     /// </summary>
     public long? RequiredMax => HasSnapshotOfJournal ? Highest : Known;
 
-    /// <summary>Null unless the actor has its state from a snapshot here, and knows no event.</summary>
+    /// <summary>Null unless the actor recovered from a snapshot in this journal and has no events.</summary>
     public LoneSnapshot? LoneSnapshot =>
         HasSnapshotOfJournal && Highest == 0 ? new(_journal!, this, _name, _recoveredSnapshot) : null;
 
-    /// <summary>Whether the actor has loaded or saved a snapshot here, and knows no event.</summary>
+    /// <summary>Whether the actor has loaded or saved a snapshot in this journal and has no events.</summary>
     public bool HasOnlySnapshots => Highest == 0 && (_hasSavedSnapshot || Loaded?.Journal == _journal);
 
     // An erase does not remove the snapshots of another store.
@@ -197,7 +205,9 @@ internal sealed class ActorHistory(string id)
     }
 
     /// <summary>Sends a command with the actor's <see cref="Offset"/>, which it must have.</summary>
-    /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
+    /// <exception cref="WriterConflictException">
+    /// The journal has lost events that the actor has seen.
+    /// </exception>
     public async Task<JournalReply> ExecuteAsync(ActorCommand command, CancellationToken token)
     {
         var stamped = command with { KnownOffset = Offset!.Value };
@@ -208,10 +218,12 @@ internal sealed class ActorHistory(string id)
     }
 
     /// <summary>
-    /// Learns from the reply to a command that had the actor's <see cref="Offset"/>. Sends the command again
-    /// if the history has changed, but still has all that the actor knows.
+    /// Updates the history from the reply to a command that carried the actor's <see cref="Offset"/>. Resends
+    /// the command if the journal's history has changed but still includes everything the actor has seen.
     /// </summary>
-    /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
+    /// <exception cref="WriterConflictException">
+    /// The journal has lost events that the actor has seen.
+    /// </exception>
     public async ValueTask<JournalReply> SettleAsync(
         ActorCommand sent, JournalReply reply, CancellationToken token)
     {
@@ -222,15 +234,16 @@ internal sealed class ActorHistory(string id)
             if (reply is Done) OnStored(sent);
             if (reply is not HistoryChanged changed) return reply;
 
-            // Unless another call of the actor has settled it meanwhile.
+            // Skip this if a concurrent call of the same actor has already accepted the change.
             if (_offset == offset) Accept(changed);
         }
 
         return await ExecuteAsync(sent, token).ConfigureAwait(false);
     }
 
-    // An actor that began in the lost time may know an id that was erased and begun anew. The events that
-    // survived can then have the same numbers as its own.
+    // If the actor started during the period that the journal has lost, its id may have been erased and
+    // reused in that period. The surviving events can then be different events with the same sequence
+    // numbers.
     private async Task RequireSameEventsAsync(long offset, HistoryLost lost)
     {
         if (Highest is not (> 0 and var highest) || highest > lost.Survived) return;

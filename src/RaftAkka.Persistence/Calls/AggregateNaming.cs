@@ -6,8 +6,8 @@ internal sealed record AggregateNaming(string IdPrefix, string Region)
     private string[] LongerPrefixes { get; init; } = [];
 
     /// <summary>
-    /// Returns this naming, aware of the other classes' prefixes. If prefixes are nested, an id belongs to
-    /// the longest.
+    /// Returns a copy that takes the other classes' prefixes into account. If several prefixes match a
+    /// persistence id, the id belongs to the class with the longest one.
     /// </summary>
     public AggregateNaming Among(IEnumerable<string> prefixes) => this with
     {
@@ -20,7 +20,9 @@ internal sealed record AggregateNaming(string IdPrefix, string Region)
     public string? FindLongerPrefix(string id) =>
         Array.Find(LongerPrefixes, prefix => IsUnder(IdPrefix + id, prefix));
 
-    /// <summary>The aggregate that has a persistence id; null if none of this class has it.</summary>
+    /// <summary>
+    /// The aggregate that owns a persistence id; null if the id does not belong to this class.
+    /// </summary>
     public EntityRecipient? OwnerOf(string persistenceId) =>
         IsUnder(persistenceId, IdPrefix) && persistenceId[IdPrefix.Length..] is var id
         && FindLongerPrefix(id) is null

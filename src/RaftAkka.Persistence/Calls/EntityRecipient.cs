@@ -1,6 +1,6 @@
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>The recipient of a sharded entity, as <c>orders/42</c>.</summary>
+/// <summary>A sharded entity's recipient name, such as <c>orders/42</c>.</summary>
 internal readonly record struct EntityRecipient(string ShardType, string EntityId)
 {
     /// <summary>

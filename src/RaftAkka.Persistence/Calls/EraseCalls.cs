@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>Sends the steps of an erase. Applications, scripts and the tool all use this.</summary>
+/// <summary>Sends the commands that erase an id. Applications, scripts and the CLI all use this.</summary>
 internal static class EraseCalls
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(2);
@@ -14,7 +14,7 @@ internal static class EraseCalls
     /// <exception cref="OutcomeUnknownException">
     /// The erase may have taken effect, in whole or in part.
     /// </exception>
-    /// <exception cref="RaftClientException">For any other client error: nothing is removed.</exception>
+    /// <exception cref="RaftClientException">Any other client error. Nothing was removed.</exception>
     public static async Task<EraseContinues?> EraseAsync(
         this JournalClient client, byte[] id, CancellationToken token, EraseOptions? options = null)
     {
@@ -30,7 +30,9 @@ internal static class EraseCalls
         Task EraseAtOnceAsync() => RunAsync(client, id, listed, options with { Timeout = default }, token);
     }
 
-    /// <summary>Finishes the erases of all ids. The id only shows the caller's permission.</summary>
+    /// <summary>
+    /// Finishes the pending erasures of all ids. The id is only used to authorize the caller.
+    /// </summary>
     public static async Task FinishErasesAsync(this JournalClient client, byte[] id, CancellationToken token)
     {
         var step = new ContinueErasing(id);

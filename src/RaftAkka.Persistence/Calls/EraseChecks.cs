@@ -8,8 +8,8 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Does in the client what <see cref="EraseWithRecipients"/> does in one step. It is for the cases where that
-/// command cannot be used: before feature level 7, and if the reminders have a journal of their own.
+/// Does on the client what <see cref="EraseWithRecipients"/> does atomically on the servers. Used where that
+/// command cannot be: below feature level 7, and if the reminders are stored in a separate journal.
 /// </summary>
 internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions options)
 {
@@ -17,8 +17,8 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
     private long _dropped;
 
     /// <summary>
-    /// Whether reminders may already be canceled, so that a failure can no longer claim to have changed
-    /// nothing.
+    /// Whether reminders may already have been canceled. If so, a failure must not be reported as having
+    /// changed nothing.
     /// </summary>
     public bool HasCanceled { get; private set; }
 
@@ -36,7 +36,7 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
     /// <summary>Sends <see cref="EraseId"/>, unless a message from or to the id is pending.</summary>
     public async Task<JournalReply> EraseAsync(List<string> recipients, CancellationToken token)
     {
-        // The client's cached rules may have been undone by a restore, so an erase always adopts them again.
+        // A restore may have undone the rules that the client has cached as adopted, so adopt them again.
         await client.AdoptRulesAsync(token).ConfigureAwait(false);
         var status = await client.QueryAsync(new ReadOutcomes(id, []), token).ConfigureAwait(false);
         var isRepeated = status is { Highest: 0, Gaps.ErasedAt: > 0 };
@@ -46,7 +46,7 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
         foreach (var recipient in recipients)
             await CancelAsync(client, recipient, IsRemoved, token).ConfigureAwait(false);
 
-        // Meanwhile a reminder may have made the id send a message.
+        // Check again: before it was canceled, a reminder may have made the id send a message.
         if (HasCanceled && await FindPendingAsync().ConfigureAwait(false) is { } late) return late;
 
         var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
@@ -83,7 +83,7 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
         return null;
     }
 
-    // A sent message may cause an incoming one. So this lists both kinds, from one view of the state.
+    // An outgoing message may cause an incoming one, so list both kinds from one consistent read.
     private async Task<MessagePending?> FindSentAsync(
         List<string> awaited, List<string> dropped, DecisionStatus status, CancellationToken token)
     {
@@ -97,7 +97,7 @@ internal sealed class EraseChecks(JournalClient client, byte[] id, EraseOptions 
         }
         catch (NotPermittedException)
         {
-            // Only aggregates send messages.
+            // Only aggregates send messages, so an id that is not an aggregate (revision 0) has none.
             return status.Revision == 0 ? null : throw EraseRefusals.OfLimitedRole(id);
         }
     }

@@ -10,7 +10,7 @@ internal sealed record EraseOptions
 
     public NamedRecipient? Named { get; init; }
 
-    /// <summary>Whether the erase drops the pending messages to the id, and does not wait for them.</summary>
+    /// <summary>Whether to drop the pending messages to the id instead of waiting for them.</summary>
     public bool DropsMessages { get; init; }
 
     /// <summary>How long the erase is retried while a message is pending.</summary>
@@ -28,11 +28,13 @@ internal sealed record EraseOptions
 /// <summary>A running handler that erases its own aggregate.</summary>
 internal interface IOwnHandler
 {
-    /// <summary>The message that it handles; null for a command.</summary>
+    /// <summary>The message being handled; null if the handler is running a command.</summary>
     StoredReminder? Message { get; }
 
     /// <summary>Defers the erase, so that it takes effect with the handler's decision.</summary>
-    /// <param name="eraseBeforeLevel7">Erases the id before feature level 7; null from then on.</param>
+    /// <param name="eraseBeforeLevel7">
+    /// Erases the id below feature level 7; null at level 7 and above.
+    /// </param>
     /// <returns>False if the handler has returned already.</returns>
     bool TryDeferErase(Func<Task>? eraseBeforeLevel7);
 }

@@ -8,7 +8,7 @@ using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>Finds the names under which an id gets messages and reminders, for its erase.</summary>
+/// <summary>Finds the recipient names whose messages and reminders an id's erasure must handle.</summary>
 internal static class EraseRecipients
 {
     /// <returns>The recipients of the aggregate that owns the id; null before feature level 7.</returns>
@@ -32,11 +32,11 @@ internal static class EraseRecipients
         }
     }
 
-    /// <exception cref="CommandNotAppliedException">The caller has to name the recipient.</exception>
+    /// <exception cref="CommandNotAppliedException">The caller must specify the recipient.</exception>
     public static async Task<List<string>> FindAsync(
         JournalClient client, byte[] id, List<string>? listed, EraseOptions options, CancellationToken token)
     {
-        // An application with a limited role has no entry in the catalog.
+        // Add the locally registered aggregate too: an application with a limited role has no catalog entry.
         List<string> all = [.. listed ?? []];
         if (options.Aggregate is { } own) all.Add(own);
         if (all is [])
@@ -77,7 +77,7 @@ internal static class EraseRecipients
         }
         catch (NotPermittedException)
         {
-            // A role that is limited to some names may still erase its ids.
+            // Skip the check: a role that may not list these reminders may still erase its own ids.
         }
     }
 }

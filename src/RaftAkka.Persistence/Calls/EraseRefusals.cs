@@ -60,5 +60,5 @@ internal static class EraseRefusals
     }
 }
 
-/// <summary>The cause of an erase that was refused, although the journal works.</summary>
+/// <summary>The inner exception when a healthy journal rejects an erasure.</summary>
 internal sealed class EraseRefusedException(string message) : Exception(message);

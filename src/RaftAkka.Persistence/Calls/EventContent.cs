@@ -20,10 +20,12 @@ internal readonly ref struct EventContent
     /// <summary>The serializer's id, its manifest, and the payload.</summary>
     public ReadOnlySpan<byte> Value { get; private init; }
 
-    /// <summary>The most that headers add to an event: their bytes, and up to three for lengths.</summary>
+    /// <summary>
+    /// The maximum size that headers add to an event: their bytes, plus up to three for lengths.
+    /// </summary>
     public static int BytesAddedBy(ReadOnlySpan<byte> headers) => headers.IsEmpty ? 0 : headers.Length + 3;
 
-    /// <summary>Writes all that precedes the value.</summary>
+    /// <summary>Writes all fields that precede the value.</summary>
     public static Packer WriteStart(
         Packer to, long ticks, string writer, string adapterManifest, ReadOnlySpan<byte> headers)
     {

@@ -11,14 +11,14 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
 {
     public const int Format = 1;
 
-    /// <summary>Releases up to 0.7.0 cannot read it, so only an event with headers has it.</summary>
+    /// <summary>Used only for events with headers, because releases up to 0.7.0 cannot read it.</summary>
     public const int FormatWithHeaders = 2;
 
     /// <summary>
-    /// Appends the events of one atomic write. After an exception, a part of them is written.
+    /// Appends the events of one atomic write. If it throws, some events may already be in the buffer.
     /// </summary>
-    /// <exception cref="ArgumentException">The events are beyond a limit.</exception>
-    /// <exception cref="Exception">A serializer has thrown it, or cannot read an event back.</exception>
+    /// <exception cref="ArgumentException">The events exceed a limit.</exception>
+    /// <exception cref="Exception">A serializer has failed, or cannot read an event back.</exception>
     public void Write(
         Packer to, IEnumerable<IPersistentRepresentation> events, ReadOnlySpan<byte> headers = default)
     {

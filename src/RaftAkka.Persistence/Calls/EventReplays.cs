@@ -8,17 +8,17 @@ namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// Recovers actors. Akka asks for the snapshot, then for the highest sequence number, and then for the
-/// events. The first answer brings the first page along, so a short recovery has one round trip.
+/// events. The first reply also carries the first page of events, so a short recovery takes one round trip.
 /// </summary>
 internal sealed class EventReplays(
     Func<JournalClient> client, Payloads payloads, EventWriter writer, SkippedSnapshots? skipped = null)
 {
-    // Akka does not ask for events if the actor wants none, so pages can remain.
+    // Limits the cache: Akka skips the replay if the actor wants no events, which leaves its page unclaimed.
     private const int FirstPagesMax = 512;
 
     private readonly Dictionary<string, (long After, Page Page)> _firstPages = new(StringComparer.Ordinal);
 
-    /// <summary>Makes the window of a replay that has more than one page.</summary>
+    /// <summary>Creates the flow-control window for a replay that has more than one page.</summary>
     public Func<ReplayWindow?>? OpenWindow { get; init; }
 
     public async Task<long> ReadHighestAsync(string id, long after, CancellationToken token)
@@ -27,13 +27,13 @@ internal sealed class EventReplays(
         await writer.EndedAsync(id, after).WaitAsync(token).ConfigureAwait(false);
         after = Math.Max(after, 0);
 
-        // The events must be of the same history as the snapshot.
+        // Use the offset from the snapshot load, to check that no erasure or data loss has happened since.
         var journal = client();
         var actor = ActorHistory.Of(journal, name);
         var atLoad = actor?.Loaded?.Journal == journal ? actor.Loaded : null;
         var ahead = actor is null ? null : journal.ReadAhead.Take(name, actor, after);
 
-        // Otherwise the journal's actor would deserialize the events, while all other requests wait.
+        // Yield, or the journal actor would deserialize the events itself and block all other requests.
         if (ahead is not null) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var page = ahead
             ?? await journal.ReadAsync(Source.Id, name, after, long.MaxValue, token, atLoad?.Offset)
@@ -80,7 +80,8 @@ internal sealed class EventReplays(
         using var window = page.Reached < Math.Min(to, page.Head) ? OpenWindow?.Invoke() : null;
         while (true)
         {
-            // Akka lowers the bound to the highest number that the recovery has found.
+            // Akka caps `to` at the highest sequence number that it has read, so a lower head means lost
+            // events.
             if (page.Head < to && to != long.MaxValue)
                 throw new InvalidOperationException(
                     $"The id \"{id}\" was erased or lost during its recovery: its highest sequence number "
@@ -90,7 +91,8 @@ internal sealed class EventReplays(
             {
                 if (max-- <= 0 || EventDecoder.SequenceNrOf(record.Span) > to) return;
 
-                // An event that is mended to none counts for the limit, like one that an adapter drops.
+                // An event that the upcaster drops still counts towards `max`, like one that an adapter
+                // drops.
                 if (decoder.Read(record.Span) is { } stored) deliver(stored);
             }
 
@@ -110,8 +112,9 @@ internal sealed class EventReplays(
         Task<Page> ReadAsync() => client().ReadAsync(Source.Id, name, after, to, CancellationToken.None);
     }
 
-    // A restore can lose a snapshot and no event. If a rejected event has used up that snapshot's number,
-    // another writer may since have stored an event with it, which this recovery would skip.
+    // A restore can lose a snapshot without losing any event. If a rejected event used up that snapshot's
+    // sequence number, another writer may since have stored an event with that number, which this recovery
+    // would skip.
     private async Task RequireSameHistoryAsync(
         string id, byte[] name, long number, long offsetAtLoad, CancellationToken token)
     {
@@ -121,16 +124,16 @@ internal sealed class EventReplays(
                 gaps.All[^1],
                 $"Snapshot {number} of \"{id}\" was loaded before a loss. Start the actor again. ");
 
-        // The read does not check an offset of 0, which a journal without any event has.
+        // Check for an erasure here too, because the page read does not check offset 0 (an empty journal).
         if (gaps.ErasedAt > offsetAtLoad)
             throw new InvalidOperationException(
                 $"Snapshot {number} of \"{id}\" was loaded before an erase. Start the actor again.",
                 new IdErasedException());
     }
 
-    // Before feature level 7, the erase of an id without events leaves no mark, and frees the numbers of its
-    // snapshot. So, as for StoreSnapshotAhead, no event up to that number may have been stored since the
-    // load.
+    // Below feature level 7, erasing an id without events leaves no marker, and frees its snapshot's sequence
+    // numbers for reuse. So, like StoreSnapshotAhead, this checks whether an event up to the snapshot's
+    // number has been stored since the load.
     private async Task<bool> IsNumberUsedSinceLoadAsync(
         byte[] name, long number, JournalAtLoad atLoad, Page now, CancellationToken token)
     {
@@ -141,7 +144,8 @@ internal sealed class EventReplays(
         return (await client().QueryAsync(query, token).ConfigureAwait(false)).LastPosition() > atLoad.Offset;
     }
 
-    // Since the load, an earlier incarnation may have saved a snapshot, and deleted the events before that.
+    // Since the snapshot load, an earlier incarnation of the actor may have saved a newer snapshot and
+    // deleted the events before it.
     private async Task RequireNoNewerSnapshotAsync(
         string id, byte[] name, long after, CancellationToken token)
     {
@@ -155,7 +159,7 @@ internal sealed class EventReplays(
                 + "lack them. Start the actor again.");
     }
 
-    // The page may be that of another recovery of the same id, so it must be as new as this one's bound.
+    // The cached page may come from another recovery of the same id, so use it only if its head reaches `to`.
     private Page? TakeFirstPage(string id, long after, long to)
     {
         lock (_firstPages)

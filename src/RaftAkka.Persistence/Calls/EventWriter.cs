@@ -16,10 +16,13 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     private readonly Turns _writes = new();
     private readonly List<(string Id, long To, Task Steps)> _longDeletes = [];
 
-    // A write requires the last acknowledged one, so an actor cannot write behind a hole after a restore.
+    // The last acknowledged sequence number of each id. The next write requires the journal to have it, so
+    // that an actor cannot leave a gap in its events after a restore.
     private readonly StoredNumbers<long> _stored = new();
 
-    /// <summary>Ends when the id's calls up to now no longer change its events after a number.</summary>
+    /// <summary>
+    /// Completes when the id's earlier calls can no longer change its events above a sequence number.
+    /// </summary>
     public async Task EndedAsync(string id, long after)
     {
         await _writes.EndedAsync(id).ConfigureAwait(false);
@@ -35,7 +38,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         WriteAsync([.. writes], ActorHistory.Current, token);
 
     /// <summary>Serializes the events before it returns. Call it from one thread at a time.</summary>
-    /// <returns>Null, or for each write the reason for its rejection or null.</returns>
+    /// <returns>Each write's rejection or null. The list itself may be null if none is rejected.</returns>
     public Task<IImmutableList<Exception?>?> WriteAsync(
         List<AtomicWrite> writes, ActorHistory? sender, CancellationToken token)
     {
@@ -50,11 +53,12 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         if (to <= 0) return;
 
-        // Only the first step, which fixes the bound, makes later writes wait.
+        // Later writes wait only for the first step, which determines the upper bound of the delete.
         var others = Task.CompletedTask;
         await _writes.RunAsync(id, async () =>
         {
-            // A rejected event uses up a number, which a successor may have stored when the delete arrives.
+            // Delete only up to the actor's last stored event. A rejected event uses up a sequence number,
+            // and the actor's successor may have stored an event with it before the delete arrives.
             var own = Math.Min(to, ActorHistory.Of(client(), name)?.Highest ?? to);
             if (await StepAsync(own, token).ConfigureAwait(false) is not DeleteContinues first) return;
 
@@ -92,7 +96,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         return rejections?.ToImmutableList();
     }
 
-    // One after the other, so that a failed command leaves no hole before a later one.
+    // Sends the commands sequentially, so that no later command is stored after a failed one.
     private async Task<IImmutableList<Exception?>?> SendAsync(
         List<WriteCommand> commands, Exception?[]? rejections, ActorHistory? sender, CancellationToken token)
     {
@@ -133,20 +137,20 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         }
         catch (CommandNotAppliedException e) when (stored > 0)
         {
-            // Akka reports one failure for all events of a call.
+            // Akka reports one failure for all events of a call, so "not applied" would be wrong here.
             throw new OutcomeUnknownException($"Only events up to {stored} are stored. {e.Message}", e);
         }
 
         return rejections?.ToImmutableList();
     }
 
-    // After a rejected event, the write skips a number, and must fail if another writer has used that.
+    // After a rejected event, the write skips a sequence number, and must fail if another writer has used it.
     private WriteEvents Stamp(WriteCommand command, ActorHistory? actor)
     {
         var request = command.Request;
         var known = Math.Min(request.Known, actor?.Known ?? long.MaxValue);
 
-        // The last acknowledged number may be from before an erase.
+        // Cap the last acknowledged sequence number, because it may date from before an erasure.
         var required = Math.Min(Math.Min(_stored.Of(command.Id), known), actor?.RequiredMax ?? known);
         return request with { Known = known, Required = required, KnownOffset = actor?.Offset };
     }
@@ -189,7 +193,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         if (events.Length > 0) Close(events.Length);
         return (commands, rejections);
 
-        // Makes a command of the first events, and keeps the others.
+        // Moves the first `length` bytes of events into a command, and keeps the rest in the buffer.
         void Close(int length)
         {
             var bytes = events.Written[..length].ToArray();

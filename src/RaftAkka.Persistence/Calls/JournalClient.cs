@@ -14,14 +14,15 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Sends the journal's requests. Calls beyond the client's limits queue in the client.</summary>
 /// <param name="raft">The client.</param>
 /// <param name="serverFailure">
-/// Why the only server has failed, which is the real cause of later errors.
+/// Returns the embedded server's failure, if any, which is the real cause of later errors.
 /// </param>
-/// <param name="permit">Ends the open commands when this node may no longer write.</param>
+/// <param name="permit">Ends the pending commands when this node may no longer write.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and calls outlast it.")]
 internal sealed class JournalClient(
     IRaftClient raft, Func<Exception?>? serverFailure = null, ISendPermit? permit = null)
 {
-    // A command's timeout begins when it is admitted. Few large ones keep the wait of all others short.
+    // Limits concurrent large commands, which keeps the wait of other commands short. A command's timeout
+    // starts only when it is admitted.
     private const int LargeBytes = 64 * 1024;
     private const int LargeCallsMax = 8;
 
@@ -58,8 +59,8 @@ internal sealed class JournalClient(
     {
         if (gate is null || gate.Admitted.IsCompleted) return;
 
-        // Ping first: an unreachable journal gives no verdict, and only a real call reports what is wrong
-        // with it.
+        // Ping first. If the journal is unreachable, the gate would only time out, whereas the ping reports
+        // the cause.
         if (gate.Refusal is null) await QueryAsync(new PingJournal(), token).ConfigureAwait(false);
         await gate.WaitAsync(VerdictTimeout, token).ConfigureAwait(false);
     }
@@ -76,7 +77,9 @@ internal sealed class JournalClient(
     }
 
     /// <param name="command">The request.</param>
-    /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
+    /// <param name="token">
+    /// Cancels only an unsent command, because the id's next call must see the outcome of a sent one.
+    /// </param>
     public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token)
     {
         if (command is not ActorCommand own) return SendAsync(command, actor: null, token);
@@ -92,19 +95,22 @@ internal sealed class JournalClient(
             token);
 
     /// <summary>
-    /// Waits for news. Polls are linearizable, so no server answers from behind the position.
+    /// Long-polls for changes. Polls are linearizable, so no server replies from a state older than the
+    /// query's position.
     /// </summary>
     /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
     public Task<TAnswer> PollAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
         AskAsync(query, bytes => raft.LongPollAsync(bytes, ReadConsistency.Linearizable, token), token);
 
-    /// <summary>Reads the gaps.</summary>
+    /// <summary>Reads the gaps that restores and forced recoveries have left in the offsets.</summary>
     /// <param name="token">Ends the wait.</param>
-    /// <param name="id">An id that the client may read, if its role is limited to some.</param>
+    /// <param name="id">An id that the client may read; needed if its role is limited to some ids.</param>
     public Task<Gaps> GapsAsync(CancellationToken token, byte[]? id = null) =>
         QueryAsync(new ReadGaps(id), token);
 
-    /// <summary>Reads a page, on behalf of the calling actor if the page is of its id.</summary>
+    /// <summary>
+    /// Reads a page of events. If they are the calling actor's, uses and updates its history.
+    /// </summary>
     public async Task<Page> ReadAsync(
         Source source, byte[] name, long after, long to, CancellationToken token, long? knownOffset = null)
     {
@@ -116,8 +122,8 @@ internal sealed class JournalClient(
     }
 
     /// <summary>
-    /// Lets the servers apply the rules of level 2. A journal keeps the earlier rules until then, so that its
-    /// old entries replay to the same state.
+    /// Switches the journal to the rules of feature level 2. Until this command, a journal keeps the earlier
+    /// rules, so that its old log entries replay to the same state.
     /// </summary>
     public async Task AdoptRulesAsync(CancellationToken token)
     {
@@ -138,7 +144,7 @@ internal sealed class JournalClient(
     /// As <see cref="AdoptRulesAsync"/>, for a command that also works under the earlier rules.
     /// </summary>
     /// <returns>
-    /// False after a refusal, such as by a leader of 0.8.0 that has not heard from every member.
+    /// False if the command is rejected, e.g. by a 0.8.0 leader that has not heard from every member.
     /// </returns>
     public async Task<bool> TryAdoptRulesAsync(CancellationToken token)
     {
@@ -157,7 +163,7 @@ internal sealed class JournalClient(
     {
         ContinueErasing => true,
 
-        // The source, or a client of 0.3.0, may have left a snapshot that is ahead of its id's events.
+        // The import's source, or a 0.3.0 client, may have left a snapshot that is ahead of its id's events.
         EndImport => true,
         StoreOffset store => store.Effects.Any(effect => effect is EmitEvent),
         WriteEvents => actor?.MayHaveSkippedSnapshot == true,
@@ -175,9 +181,9 @@ internal sealed class JournalClient(
             : new InvalidOperationException(message, cause);
     }
 
-    /// <summary>Sends a command as it is, without what its actor knows.</summary>
+    /// <summary>Sends a command unchanged, without adding the actor's known offset.</summary>
     /// <remarks>
-    /// The <see cref="EventWriter"/> takes these steps itself, which saves each write a suspended method.
+    /// <see cref="EventWriter"/> inlines these steps, to save one async state machine per write.
     /// </remarks>
     public async Task<JournalReply> SendAsync(
         JournalCommand command, ActorHistory? actor, CancellationToken token)
@@ -188,7 +194,7 @@ internal sealed class JournalClient(
         return ReplyTo(command, sent);
     }
 
-    /// <summary>Ends when a command may be submitted, which is usually at once.</summary>
+    /// <summary>Completes when the command may be submitted, which is usually at once.</summary>
     public async Task PrepareAsync(JournalCommand command, ActorHistory? actor, CancellationToken token)
     {
         RefuseUnlessAllowed(command);
@@ -209,21 +215,24 @@ internal sealed class JournalClient(
             await TryAdoptRulesAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>Submits a prepared command. Always pass the ended task to <see cref="ReplyTo"/>.</summary>
+    /// <summary>
+    /// Submits a prepared command. Always pass the completed task to <see cref="ReplyTo"/>.
+    /// </summary>
     public Task<ReadOnlyMemory<byte>> SubmitAsync(JournalCommand command, CancellationToken token)
     {
         var bytes = command.Encode();
         return bytes.Length > LargeBytes ? QueueLargeAsync(bytes, token) : QueueAsync(bytes, token);
     }
 
-    /// <summary>Returns the reply of a submitted command that has ended, or throws its failure.</summary>
+    /// <summary>Returns the reply of a completed command, or throws its failure.</summary>
     public JournalReply ReplyTo(JournalCommand command, Task<ReadOnlyMemory<byte>> ended)
     {
         try
         {
             var reply = ReplyCodec.Decode(command, ended.GetAwaiter().GetResult());
 
-            // A restore may have brought the old rules back. It ends all claims, and outdates all actors.
+            // A restore may have brought the old rules back. It invalidates all slice claims and actor
+            // histories, so one of these replies follows it.
             if (reply is HistoryLost or SlicesClaimed) _hasStrictRules = false;
             return reply;
         }
@@ -299,7 +308,7 @@ internal sealed class JournalClient(
         }
         catch (QueryFailedException e) when (e.IsFinal && query is IPositionedQuery positioned)
         {
-            // A failed query has no code, so the gaps tell whether a loss is the cause.
+            // A failed query has no error code, so read the gaps to find out whether data loss caused it.
             var gaps = await GapsAsync(token, query.Scope.ToArray()).ConfigureAwait(false);
             if (positioned.LostIn(gaps) is { } gap) throw new EventsLostException(gap);
 

@@ -6,9 +6,10 @@ using RaftAkka.Persistence.Snapshots;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Guards an actor that has recovered from the snapshot of an id without events, whose first writes were
-/// rejected. Before feature level 7, the erase of such an id leaves no new mark, and frees the snapshot's
-/// numbers. So the id must have no event up to that number: the actor's state would lack it.
+/// Guards an actor that recovered from a snapshot although its id has no events, because its first writes
+/// were rejected. Below feature level 7, erasing such an id leaves no new marker, and frees the snapshot's
+/// sequence numbers for reuse. So a write must fail if the id has an event up to the snapshot's number,
+/// because the actor's state would not include that event.
 /// </summary>
 /// <param name="journal">The journal that had the snapshot.</param>
 /// <param name="actor">The actor's history.</param>
@@ -19,16 +20,16 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
     /// <summary>Sends a write of the actor.</summary>
     public async Task<JournalReply> WriteAsync(WriteEvents write, CancellationToken token)
     {
-        // With a Known of 0, the servers apply the rule in one step with the write. After an earlier erase or
-        // a loss, they need the snapshot's number as Known, to refuse the write if that snapshot is gone.
-        // In that case only the read below applies the rule, and cannot see an erase that follows it.
+        // With Known = 0, the servers check for such an event atomically with the write. But after an earlier
+        // erasure or data loss, Known must be the snapshot's number, so that they reject the write if that
+        // snapshot is gone. Then only FindConflictAsync checks, and it misses an erasure after its read.
         var gaps = await BeforeWriteAsync(journal.GapsAsync(token, id)).ConfigureAwait(false);
         if (gaps is { ErasedAt: 0, All: [] })
         {
             var reply = await actor.ExecuteAsync(write with { Known = 0 }, token).ConfigureAwait(false);
 
-            // A conflict may have no event behind it: the refusal of another writer also raises the id's
-            // number. From then on, an erase leaves a mark.
+            // A conflict does not prove that an event exists: rejecting another writer also raises the id's
+            // sequence number. From then on, an erasure leaves a marker.
             if (reply is not WriterConflict) return reply;
         }
 
@@ -36,7 +37,7 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
             ?? await actor.ExecuteAsync(write, token).ConfigureAwait(false);
     }
 
-    /// <summary>Sends the last step of a new snapshot of the actor.</summary>
+    /// <summary>Sends the final command that stores a new snapshot of the actor.</summary>
     public Task<JournalReply> SaveAsync(StoreSnapshot store, CancellationToken token) =>
         actor.ExecuteAsync(new StoreSnapshotAhead(store, known: 0), token);
 
@@ -48,7 +49,7 @@ internal sealed class LoneSnapshot(JournalClient journal, ActorHistory actor, by
         return page.DeletedTo > 0 || page.LastPosition() is not null ? new WriterConflict(page.Head) : null;
     }
 
-    // Callers would take the failure of a read for an unknown outcome of the write.
+    // Reports a failed read as "not applied", or callers would treat the write's outcome as unknown.
     private static async Task<TAnswer> BeforeWriteAsync<TAnswer>(Task<TAnswer> read)
     {
         try

@@ -7,8 +7,8 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Writes commands of the verb <c>messages</c> that an operator can paste into bash or zsh. Ids and keys come
-/// from an application's users, so none of their characters may reach the shell unquoted.
+/// Builds <c>raftakka-journal</c> command lines that an operator can paste into bash or zsh. Ids and keys
+/// come from an application's users, so none of their characters may reach the shell unquoted.
 /// </summary>
 internal static class MessageAdvice
 {
@@ -16,7 +16,7 @@ internal static class MessageAdvice
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:-");
 
     /// <param name="verb">The words after the tool's name, such as <c>messages park</c>.</param>
-    /// <param name="arguments">Any texts.</param>
+    /// <param name="arguments">Arbitrary strings, which are quoted as needed.</param>
     public static string Command(string verb, params string[] arguments) => string.Join(' ', [
         $"raftakka-journal {verb}{(arguments.Any(one => one.StartsWith('-')) ? " --" : "")}",
         .. arguments.Select(Quote),
@@ -57,7 +57,8 @@ internal static class MessageAdvice
         (className is "" ? "" : $" --class{(className.StartsWith('-') ? '=' : ' ')}{Quote(className)}")
         + (state is "" ? "" : $" --state {state}");
 
-    // A terminal or a clipboard would change these. A backtick would end the command within a sentence.
+    // Characters to escape: a terminal or clipboard would alter them, and a backtick would end a command that
+    // is quoted in a message.
     private static bool IsHidden(Rune rune) => rune.Value == '`' || Rune.GetUnicodeCategory(rune)
         is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
         or UnicodeCategory.ParagraphSeparator || (Rune.IsWhiteSpace(rune) && rune.Value != ' ');

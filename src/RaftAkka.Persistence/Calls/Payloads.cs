@@ -14,7 +14,7 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Converts events and snapshots with the application's serializers.</summary>
 /// <param name="system">The application's actor system.</param>
 /// <param name="defaultSerializer">The name of the serializer for types without a binding.</param>
-/// <param name="readsBack">Tells the journal's <see cref="ReadBackCheck.Setting"/>; null for on.</param>
+/// <param name="readsBack">Returns the journal's <see cref="ReadBackCheck.Setting"/>; null means on.</param>
 internal sealed class Payloads(
     ExtendedActorSystem system, string? defaultSerializer, Func<bool>? readsBack = null)
 {
@@ -38,13 +38,14 @@ internal sealed class Payloads(
     public OldClassReader OldClasses { get; } = new(system);
 
     /// <summary>
-    /// Every plugin inherits <c>serializer = json</c> from Akka, which would beat the application's binding
-    /// of <c>System.Object</c>. So that name only counts in the plugin's own section.
+    /// Creates the instance for a plugin. Every plugin inherits <c>serializer = json</c> from Akka, which
+    /// would override the application's binding of <c>System.Object</c>. So <c>json</c> only counts if it is
+    /// set in the plugin's own section.
     /// </summary>
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the plugin's section.</param>
     /// <param name="inherited">That section, with Akka's defaults.</param>
-    /// <param name="readsBack">Tells the journal's switch; null for a caller that only reads.</param>
+    /// <param name="readsBack">Returns the read-back setting; null for a caller that only reads.</param>
     /// <param name="written">Is notified of the classes that the caller stores.</param>
     public static Payloads Of(
         ExtendedActorSystem system, string plugin, Config inherited, Func<bool>? readsBack = null,
@@ -59,7 +60,7 @@ internal sealed class Payloads(
     /// <summary>Null if the application has no typed values.</summary>
     public TypedValueSerializer? TypedValues => field ??= TypedValueSerializer.Of(system);
 
-    /// <summary>What finds the classes for Akka's JSON; null if that goes by their full names.</summary>
+    /// <summary>The binder that resolves class names in Akka's JSON; null if full names are used.</summary>
     public ISerializationBinder? JsonBinder => JsonSettings?.SerializationBinder;
 
     /// <summary>Null if the application has put another serializer in place of Akka's JSON.</summary>
@@ -76,7 +77,7 @@ internal sealed class Payloads(
     {
         var serializer = SerializerFor(payload);
 
-        // For a name that it does not know, Akka silently takes the serializer of System.Object.
+        // If the serializer name is undeclared, Akka silently falls back to the serializer of System.Object.
         if (_isUndeclared && serializer == system.Serialization.FindSerializerForType(typeof(object)))
             throw new ConfigurationException(
                 $"The plugin's setting is serializer = {defaultSerializer}, but akka.actor.serializers has "
@@ -114,7 +115,7 @@ internal sealed class Payloads(
     }
 
     /// <summary>Writes and reads a value with its own serializer, typed values or Akka's JSON.</summary>
-    /// <exception cref="SerializationException">None of them has that id.</exception>
+    /// <exception cref="SerializationException">None of these serializers has the given id.</exception>
     public (Serializer Serializer, byte[] Bytes, object Copy) RoundTrip(object value, int serializerId)
     {
         Serializer?[] known = [SerializerFor(value), TypedValues, Json];
@@ -127,14 +128,14 @@ internal sealed class Payloads(
     public Serializer SerializerFor(object? payload) =>
         system.Serialization.FindSerializerFor(payload, defaultSerializer);
 
-    // References to actors need the system's address.
+    // WithTransport provides the system's address, which is needed to serialize actor references.
     private (string? Manifest, byte[] Bytes) Serialize(Serializer serializer, object? payload) =>
         Serialization.WithTransport(system, (serializer, payload), static state => (
             Serialization.ManifestFor(state.serializer, state.payload),
             state.serializer.ToBinary(state.payload)));
 }
 
-/// <summary>Decodes a text that is usually the same as the one before, and then allocates nothing.</summary>
+/// <summary>Decodes a string, without allocating if it equals the previous one, as it usually does.</summary>
 internal struct RepeatedText
 {
     private string? _last;

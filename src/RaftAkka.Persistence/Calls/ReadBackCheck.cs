@@ -13,7 +13,7 @@ namespace RaftAkka.Persistence.Calls;
 /// value is only refused if reading it back fails or changes it. All members are thread-safe.
 /// </summary>
 /// <param name="system">The application's actor system.</param>
-/// <param name="isOn">Tells the journal's <see cref="Setting"/>.</param>
+/// <param name="isOn">Returns the value of the journal's <see cref="Setting"/>.</param>
 /// <param name="clock">Refills the <see cref="ReadBackBudget"/>.</param>
 internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn, TimeProvider clock)
 {
@@ -27,8 +27,13 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
     private readonly JsonShapes _shapes = new();
     private readonly Lazy<LeftoverTypes?> _leftovers = new(() => LeftoverTypes.Of(system));
 
-    /// <summary>Reads Akka's JSON: all of it within the budget, and beyond that each new shape.</summary>
-    /// <exception cref="SerializationException">It names the member, the cure and the switch.</exception>
+    /// <summary>
+    /// Checks a value that Akka's JSON has written. Once the budget is spent, only new JSON shapes are
+    /// checked.
+    /// </summary>
+    /// <exception cref="SerializationException">
+    /// The check failed. The message names the member, the fix and the setting that disables the check.
+    /// </exception>
     public void Check(Serializer serializer, object? value, byte[] bytes)
     {
         if (value is null || AsJson(serializer) is not { } json || !isOn()) return;
@@ -43,7 +48,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
         }
         catch (Exception e) when (e.GetBaseException() is OutOfMemoryException)
         {
-            // A large snapshot may not fit beside its original. That proves nothing about a later read.
+            // Ignore it: a large snapshot may not fit in memory twice, but a later read may still succeed.
         }
         catch (SerializationException e)
         {
@@ -51,7 +56,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
         }
     }
 
-    /// <summary>Reads the bytes of any serializer, whatever the setting and the budget are.</summary>
+    /// <summary>Deserializes the bytes of any serializer, regardless of the setting and the budget.</summary>
     /// <exception cref="Exception">They cannot be read.</exception>
     public object? Copy(Serializer serializer, object value, byte[] bytes)
     {
@@ -93,7 +98,7 @@ internal sealed class ReadBackCheck(ExtendedActorSystem system, Func<bool> isOn,
         JsonChanges.RequireNone(json, value, copy);
     }
 
-    // A derived serializer may write other bytes.
+    // Matches the exact type only, because a derived serializer may write a different format.
     private static NewtonSoftJsonSerializer? AsJson(Serializer serializer) =>
         serializer.GetType() == typeof(NewtonSoftJsonSerializer)
             ? (NewtonSoftJsonSerializer)serializer

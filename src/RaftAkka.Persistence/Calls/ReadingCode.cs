@@ -10,14 +10,16 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>The application's code that turns stored bytes into events.</summary>
 /// <param name="payloads">Provides the serializers, the converters and the upcaster.</param>
 /// <param name="journal">The section of the journal's plugin, with its event adapters.</param>
-/// <param name="entry">The program; null if unknown.</param>
+/// <param name="entry">The entry assembly; null if unknown.</param>
 internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? entry)
 {
     // These methods only write, so changing them does not affect how stored data is read.
     private static readonly string[] Writers =
         ["ToJournal", "Manifest", "ToBinary", "get_IncludeManifest", "WriteJson", "BindToName"];
 
-    /// <summary>The roots that all aggregates and views share. The caller adds its own.</summary>
+    /// <summary>
+    /// The roots of the code hash that all aggregates and views share. The caller adds its own.
+    /// </summary>
     public CodeRoots NewRoots()
     {
         var roots = new CodeRoots { Upcaster = payloads.Mender };
@@ -59,8 +61,8 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
                 roots.Add(serializer with { Ignored = Writers });
     }
 
-    // Akka has collected these parts from its HOCON and from its setup. It replaces any contract resolver, so
-    // that is left out.
+    // Akka has collected these JSON settings from its HOCON and its setup. The contract resolver is left out,
+    // because Akka always replaces it with its own.
     private void AddPartsOfJson(CodeRoots roots)
     {
         if (payloads.JsonSettings is not { } json) return;
@@ -68,8 +70,8 @@ internal sealed class ReadingCode(Payloads payloads, Config journal, Assembly? e
         object?[] parts = [.. json.Converters, json.SerializationBinder, json.EqualityComparer];
         foreach (var type in parts.OfType<object>().Select(part => part.GetType()))
         {
-            // Akka adds one of Json.NET's converters itself, so that library's version must not affect the
-            // hash.
+            // Hash only the name of a Json.NET converter. Akka adds one itself, and that library's version
+            // must not affect the hash.
             if (type.Assembly == json.GetType().Assembly) roots.Settings.Add(CodeText.NameOf(type));
             else if (!ApplicationBuild.IsOfPlatform(type))
                 roots.Add(new Service(type, Creator.Program) { Ignored = Writers });

@@ -6,13 +6,15 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>This release would hide stored data or change its meaning, so it does not run.</summary>
 internal sealed class ReleaseRefusedException(string message) : InvalidOperationException(message)
 {
-    /// <summary>Whether a query or a command has failed for that reason.</summary>
+    /// <summary>Whether a query or a command has failed because the release was refused.</summary>
     public static bool HasCaused(Exception failure) =>
         failure is ReleaseRefusedException || failure.InnerException is ReleaseRefusedException;
 }
 
-/// <summary>Says whether an application, or a later part of it, may run on a journal. Thread-safe.</summary>
-/// <param name="outer">For a later part, the gate of the application, which is admitted first.</param>
+/// <summary>
+/// Says whether an application, or a part of it that starts later, may run on a journal. Thread-safe.
+/// </summary>
+/// <param name="outer">For a part that starts later: the application's gate, which must admit first.</param>
 internal sealed class ReleaseGate(ReleaseGate? outer = null)
 {
     private readonly TaskCompletionSource _admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -20,7 +22,7 @@ internal sealed class ReleaseGate(ReleaseGate? outer = null)
     private volatile string? _refusal;
     private ImmutableList<ReleaseGate> _holding = [];
 
-    /// <summary>The later parts that have no verdict yet. Commands wait for them.</summary>
+    /// <summary>The gates of later-started parts that have no verdict yet. Commands wait for them.</summary>
     public ImmutableList<ReleaseGate> Holding => Volatile.Read(ref _holding);
 
     /// <summary>Completes when the release may run. It is never refused after that.</summary>
@@ -48,8 +50,8 @@ internal sealed class ReleaseGate(ReleaseGate? outer = null)
     }
 
     /// <summary>
-    /// Makes commands wait for a later part, because the catalog must list a projection's classes before this
-    /// process stores an event of such a class.
+    /// Makes commands wait for the verdict on a part that starts later, because the catalog must list a
+    /// projection's classes before this process stores an event of such a class.
     /// </summary>
     public void HoldCommandsFor(ReleaseGate later)
     {

@@ -6,7 +6,7 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>The calls for reminders that applications, the tool and copies share.</summary>
+/// <summary>The reminder calls that applications, the CLI, and journal export and import share.</summary>
 internal static class ReminderCalls
 {
     /// <summary>This many cancellations fit in one command, even with the longest names.</summary>
@@ -41,8 +41,8 @@ internal static class ReminderCalls
 
     /// <summary>
     /// Lists the pending messages that an id has sent, and those that are addressed to a recipient, without
-    /// their payloads. Each page comes from one view of the state. So a handler that replaces a message
-    /// to the id with one from it cannot hide both from a list that fits one page.
+    /// their payloads. Each page is a consistent read. So if a handler concurrently consumes an incoming
+    /// message and sends an outgoing one, a single-page listing contains at least one of the two.
     /// </summary>
     /// <exception cref="NotPermittedException">The role is limited.</exception>
     public static async IAsyncEnumerable<StoredReminder> ListMessagesAsync(
@@ -63,7 +63,7 @@ internal static class ReminderCalls
         }
     }
 
-    /// <summary>Asks about the status of messages, which a leader of 0.8.0 does not keep.</summary>
+    /// <summary>Runs a query about message status, which a 0.8.0 leader does not track.</summary>
     /// <returns>Null if the leader does not support the query, or if an import is unfinished.</returns>
     public static async Task<TAnswer?> QueryIfKnownAsync<TAnswer>(
         this JournalClient client, JournalQuery<TAnswer> query, CancellationToken token)

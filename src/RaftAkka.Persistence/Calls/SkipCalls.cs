@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>Skips events of views, and lists the skips. Applications and the tool share it.</summary>
+/// <summary>Skips events of views, and lists the skips. Applications and the CLI share it.</summary>
 internal static class SkipCalls
 {
     /// <summary>The skips of all views, by name and offset.</summary>
@@ -14,7 +14,7 @@ internal static class SkipCalls
     public static async Task<List<ListedSkip>> ListSkipsAsync(
         this JournalClient client, long revision, CancellationToken token)
     {
-        // Until the first skip, the servers may run a release that does not support the query.
+        // Do not query before the first skip, because the servers' release may not support the query.
         var skips = new List<ListedSkip>();
         if (revision == 0) return skips;
 

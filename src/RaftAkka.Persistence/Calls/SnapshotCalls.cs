@@ -8,9 +8,9 @@ using RaftAkka.Persistence.Snapshots;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Saves, loads and deletes the snapshots of actors, in the order of the calls for each id. A snapshot's
-/// bytes are their format, the kind of its timestamp with its <see cref="SnapshotLabel"/>, and what
-/// <see cref="Payloads"/> writes.
+/// Saves, loads and deletes the snapshots of actors, in call order for each id. A stored snapshot consists of
+/// the format number, the timestamp's <c>DateTimeKind</c> packed with the <see cref="SnapshotLabel"/>, and
+/// the output of <see cref="Payloads"/>.
 /// </summary>
 internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payloads)
 {
@@ -66,7 +66,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             ?? client.ExecuteAsync(known < number ? new StoreSnapshotAhead(store, known) : store, token);
         var stored = await saving.ConfigureAwait(false);
 
-        // The actor's own later write shows that no other writer has used the numbers in between.
+        // Retry if the actor has since written a later event, which proves that no other writer has used the
+        // sequence numbers in between.
         if (stored is WriterConflict && actor?.Known > number)
             stored = await client.ExecuteAsync(store, token).ConfigureAwait(false);
         if (stored is WriterConflict conflict)
@@ -94,7 +95,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var actor = ActorHistory.Of(client, name);
         var readsAhead = actor?.IsFirstRecovery == true;
 
-        // Only the page of events tells a later recovery whether the id has any.
+        // Request the events for every recovery, not only the first: the page shows whether the id has any.
         var extras = actor is null ? SnapshotExtras.LastOffset : SnapshotExtras.LastOffsetAndEvents;
         var query = new FindSnapshot(name, RangeOf(criteria), extras);
         while (true)
@@ -114,7 +115,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 actor.Loaded = new(client, known, highest);
             }
 
-            // If the snapshot goes while its chunks are read, another one is the newest.
+            // If the snapshot is deleted while its chunks are read, loop to find the newest remaining one.
             var whole = await ReadAsync(one => client.QueryAsync(one, token), name, header, found.LastBytes)
                 .ConfigureAwait(false);
             if (whole is { } bytes) return (header, bytes);
@@ -136,9 +137,10 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         });
     }
 
-    // The delete of a node that is cut off can arrive after its actor has moved, and must spare the new
-    // snapshots, which begin at the actor's last event. One beyond it can only be its own if the journal has
-    // no other events: a rejected event uses up its number.
+    // Limits a delete to the snapshots that this actor may have seen. A delete from a partitioned node can
+    // arrive after the actor has moved, and must keep the successor's snapshots, which start at the actor's
+    // last event. A snapshot beyond that event can be the actor's own, because a rejected event uses up a
+    // sequence number, but only if the journal has no later events.
     private async Task<SnapshotRange[]> LimitAsync(string id, SnapshotRange range, CancellationToken token)
     {
         var (journal, name) = (client(), NameOf(id));
@@ -161,8 +163,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         return [.. older, newer with { To = newest.SequenceNr, LatestTicks = latest }];
     }
 
-    // A snapshot in chunks comes without a page. An erase before this read also removes the chunks, so the
-    // load then begins again. An unfinished import refuses the read, but not the load.
+    // A chunked snapshot comes without a page of events, so this reads the highest sequence number
+    // separately. An erasure before this read also removes the chunks, which restarts the load. Returns null
+    // during an unfinished import, which rejects this read but not the load.
     private static async Task<long?> TryReadHighestAsync(
         JournalClient client, byte[] name, CancellationToken token)
     {

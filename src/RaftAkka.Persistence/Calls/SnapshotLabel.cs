@@ -9,9 +9,9 @@ namespace RaftAkka.Persistence.Calls;
 /// label.
 /// </summary>
 /// <remarks>
-/// The second number of a snapshot has the kind of its timestamp in the lower 32 bits, and the label above
-/// them. The entities of releases 0.6.0 to 0.8.0 wrote labels, too. An export drops the label, which costs
-/// the aggregate one replay.
+/// A snapshot's second field holds the timestamp's <c>DateTimeKind</c> in the lower 32 bits, and the label
+/// above them. The entities of releases 0.6.0 to 0.8.0 wrote labels, too. An export drops the label, which
+/// costs the aggregate one replay.
 /// </remarks>
 internal readonly record struct SnapshotLabel(int Hash)
 {

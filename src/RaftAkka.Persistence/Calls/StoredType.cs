@@ -20,7 +20,9 @@ internal readonly record struct StoredType(int Serializer, string Name)
     public static StoredType InJson(Type type) => new(
         Json, Regex.Replace(type.AssemblyQualifiedName!, @", (Version|Culture|PublicKeyToken)=[^,\]]*", ""));
 
-    /// <summary>Damaged bytes have no name, so their deserialization reports them.</summary>
+    /// <summary>
+    /// Returns an empty name for corrupt bytes, so that deserialization reports the error later.
+    /// </summary>
     public static StoredType Of(ReadOnlySpan<byte> record)
     {
         try
@@ -64,7 +66,9 @@ internal readonly record struct StoredType(int Serializer, string Name)
         }
     }
 
-    /// <summary>The class as which Akka's JSON reads this one, if a binder knows its new name.</summary>
+    /// <summary>
+    /// The class that Akka's JSON deserializes this type as, if the binder knows its new name.
+    /// </summary>
     private Type? FindRenamedClass(ISerializationBinder? binder)
     {
         if (Serializer != Json || binder is null || !TypeName.TryParse(Name, out var parsed)) return null;
@@ -79,7 +83,7 @@ internal readonly record struct StoredType(int Serializer, string Name)
         }
     }
 
-    // An object begins with {"$id":"1","$type":"Shop.Paid, Shop", or without the first of them.
+    // An object begins with {"$id":"1","$type":"Shop.Paid, Shop", where "$id" is optional.
     private static string ClassIn(ReadOnlySpan<byte> payload)
     {
         var json = new Utf8JsonReader(payload);

@@ -6,7 +6,9 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>A copy's last report, with the names of its view and of itself.</summary>
+/// <summary>
+/// The last status report of one instance's copy of a view, with the view's name and the copy's id.
+/// </summary>
 internal sealed record ListedCopy(string View, string Id, CopyReport Report);
 
 /// <summary>What the journal knows of its views.</summary>
@@ -38,9 +40,10 @@ internal static class ViewCalls
     }
 
     /// <summary>
-    /// Marks the reports of the copies whose hold is removed, so that no purge excuses them. Without the
-    /// hold, an erase of their ids leaves no notice, and a new hold looks like the former one. Call it after
-    /// a removal and before a registration, because either can be interrupted, or be done by 0.4.0.
+    /// Marks as failed the reports of copies whose hold has been removed, so that no purge treats them as
+    /// clean. Without the hold, erasing their ids leaves no erasure notice, and a new hold cannot be told
+    /// from the old one. Call it both after a removal and before a registration, because either can be
+    /// interrupted, or be done by release 0.4.0.
     /// </summary>
     public static async Task MarkCopiesWithoutHoldAsync(this JournalClient client, CancellationToken token)
     {
@@ -62,15 +65,19 @@ internal static class ViewCalls
             step = new ReleaseEvents(more.After);
     }
 
-    /// <summary>Lets every copy clear its folder of what was erased, and then drops the notices.</summary>
+    /// <summary>
+    /// Asks every copy of a view to purge erased data from its folder, then drops the erasure notices.
+    /// </summary>
     /// <param name="client">The journal.</param>
-    /// <param name="timeout">How long the copies may all make no progress.</param>
+    /// <param name="timeout">How long to wait while no copy makes progress.</param>
     /// <param name="token">Ends the wait.</param>
-    /// <param name="removed">The copies of removed servers, which confirm it only if they run.</param>
+    /// <param name="removed">
+    /// The copies on removed servers, which must confirm the purge only if they are still running.
+    /// </param>
     /// <param name="requested">
     /// An earlier purge request that covers this offset is reused; null to always make a new one.
     /// </param>
-    /// <returns>A line for each copy that has not confirmed it.</returns>
+    /// <returns>A line for each copy that has not confirmed the purge.</returns>
     public static async Task<List<string>> PurgeViewsAsync(
         this JournalClient client, TimeSpan timeout, CancellationToken token,
         IReadOnlyList<RemovedCopy>? removed = null, long? requested = null)
@@ -92,15 +99,16 @@ internal static class ViewCalls
             missing.RemoveAll(copy => HasNothingErased(copy, begun, gaps));
         }
 
-        // A copy that has missed a notice would have to build its view again.
+        // Drop the notices only if all copies have confirmed: a copy that misses one must rebuild its view.
         if (missing.Count == 0)
             await client.ExecuteAsync(new DropNotices(through), token).ConfigureAwait(false);
         return missing.ConvertAll(Explain);
     }
 
-    // A stopped copy, such as that of an embedded journal under the tool, has confirmed an earlier purge that
-    // followed the last erase. Without its hold, an erase of its ids has left no notice. Neither has an
-    // erase of an id that a restore or a recovery has lost.
+    // A stopped copy (e.g. while the CLI opens an embedded journal) need not confirm if it confirmed an
+    // earlier purge after the last erasure. That requires its hold, without which an erasure leaves no
+    // notice. That purge must also follow every restore or forced recovery, because erasing a lost id leaves
+    // no notice either.
     private static bool HasNothingErased(ListedCopy copy, ViewListing listing, Gaps gaps) =>
         MayBeExcused(copy) && HasHold(copy, listing)
         && copy.Report.PurgedThrough >= listing.Marks.LastErase
@@ -122,7 +130,7 @@ internal static class ViewCalls
             var missing = listing.Copies.FindAll(
                 copy => copy.Report.PurgedThrough < through && !watch.HasStopped(copy, listing.Copies));
 
-            // Beyond that offset, a copy only follows new events.
+            // Progress beyond `through` does not count, because there a copy is only following new events.
             var offsets = missing.Select(copy => (Int128)Math.Min(copy.Report.Offset, through));
             var progress = (missing.Count, offsets.Aggregate(Int128.Zero, (sum, offset) => sum + offset));
             if (progress != lastProgress) silence.Restart();

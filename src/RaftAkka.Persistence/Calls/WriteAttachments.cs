@@ -9,7 +9,9 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>The payload of a write's first event, if that write also changes reminders.</summary>
 /// <param name="event">The event.</param>
 /// <param name="encode">Returns the edits of reminders. An exception rejects the write.</param>
-/// <param name="explain">Makes the cause of the rejection, if the servers refuse the edits.</param>
+/// <param name="explain">
+/// Creates the exception that rejects the write if the servers refuse the edits.
+/// </param>
 internal sealed class EventWithReminders(
     object @event, Func<byte[]> encode, Func<JournalRefusal, Exception> explain)
 {
@@ -36,11 +38,13 @@ internal sealed class EventWithReminders(
 /// </summary>
 internal static class WriteAttachments
 {
-    // Each incarnation of an actor has one instance of its writer's text, which all its events share.
-    // So what a failed write leaves here goes with that actor.
+    // Keyed by the WriterGuid string instance, which all events of one actor incarnation share. So entries
+    // left by a failed write are garbage-collected with that actor.
     private static readonly ConditionalWeakTable<string, Dictionary<long, EventWithReminders>> ByWriter = [];
 
-    /// <summary>Returns a message of the journal with plain events.</summary>
+    /// <summary>
+    /// Detaches the reminders from a write request, and returns the request with plain events.
+    /// </summary>
     public static object Detach(object message) =>
         message is WriteMessages writes && WriteParts.Of(writes).Any(HasAttachments)
             ? WriteParts.Replace(writes, Unwrap)

@@ -1,8 +1,9 @@
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// The journal's events of a persistence id are not those that this writer knows, so its write was not
-/// stored. Usually there is a second writer. Akka stops the actor; a restart recovers the journal's events.
+/// Thrown when a write is not stored because the journal's events for the persistence id differ from those
+/// that the writer has seen. Usually there is a second writer. Akka stops the actor; a restart recovers the
+/// journal's events.
 /// </summary>
 public sealed class WriterConflictException : Exception
 {

@@ -5,7 +5,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Catalog;
 
-/// <summary>The calls for the catalog that applications, the tool and copies share.</summary>
+/// <summary>The catalog calls that applications, the CLI, and journal export and import share.</summary>
 internal static class CatalogCalls
 {
     /// <returns>Null while the journal has no catalog.</returns>

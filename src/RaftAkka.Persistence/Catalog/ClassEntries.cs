@@ -23,8 +23,8 @@ internal sealed record FirstEvents(long? After, bool IsUnlisted = false);
 internal static class ClassEntries
 {
     /// <summary>
-    /// Only these two serializers are listed. Others have their own rules, and may put data into their
-    /// manifests.
+    /// Only classes written by typed values or Akka's JSON are listed. Other serializers have their own
+    /// compatibility rules, and may put data into their manifests.
     /// </summary>
     public static bool IsListable(StoredType stored) =>
         stored is { Serializer: TypedValueSerializer.Id or StoredType.Json, Name: not "" };

@@ -32,7 +32,7 @@ internal sealed class ClassScan(JournalClient journal, TimeProvider time)
             && !await journal.TryChangeCatalogAsync(catalog.Revision, [claim], token).ConfigureAwait(false))
             return false;
 
-        // The listed classes keep their first offsets.
+        // Classes that an earlier scan has found keep their recorded first offsets.
         var listed = catalog.StoredClasses().Where(one => catalog.FindEvents(one) is { IsUnlisted: true })
             .ToHashSet();
         var (found, saved) = (new List<CatalogEntry>(), time.GetTimestamp());

@@ -15,7 +15,8 @@ internal sealed record Conflict(string Subject, string Text)
     public string Code => WithCheck(HashOf(Subject)[..HashLength]);
 
     /// <summary>
-    /// A refused release stores nothing, so a typo can only be detected by the code's check digits.
+    /// Validates a code's check digits. They are the only way to detect a typo, because a refused release
+    /// does not store its codes.
     /// </summary>
     public static bool IsCode(string text) =>
         text.Length > HashLength && text == WithCheck(text[..HashLength]);
@@ -24,7 +25,7 @@ internal sealed record Conflict(string Subject, string Text)
 
     public bool IsAcceptedIn(CatalogContent catalog) => AcceptedAt(catalog) is not null;
 
-    /// <summary>The revision of its last acceptance.</summary>
+    /// <summary>The catalog revision at which the change was last accepted; null if it never was.</summary>
     public long? AcceptedAt(CatalogContent catalog) => catalog.Find(AcceptanceOf(Code).Name)?.Revision;
 
     public override string ToString() =>

@@ -9,7 +9,9 @@ namespace RaftAkka.Persistence.Catalog;
 /// two members, and <see cref="Ids"/>.
 /// </summary>
 /// <param name="System">The name of the actor system.</param>
-/// <param name="Listed">The stored names of its event types, and of their subclasses; none for all.</param>
+/// <param name="Listed">
+/// The stored names of the reader's event types and their subclasses; empty if it handles all types.
+/// </param>
 /// <param name="Converted">
 /// The other stored classes that the reader handles, such as through the upcaster.
 /// </param>
@@ -20,9 +22,9 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
     public IdFilter? Ids { get; init; }
 
     /// <summary>
-    /// The unlisted classes that an upcaster or an adapter of a release with this list turns into listed
-    /// ones. Unlike <see cref="Converted"/>, they never cause a release to be refused, because a rollback may
-    /// lack that code.
+    /// The unlisted classes that an upcaster or an adapter has converted to listed ones, in a release with
+    /// this list. Unlike <see cref="Converted"/>, they never cause a release to be refused, because the
+    /// release that a rollback returns to may lack the conversion.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Upcast { get; init; }
@@ -58,8 +60,8 @@ internal sealed record ReaderEntry(string System, StoredType[] Listed, StoredTyp
             && (Ids is null || Ids.Prefixes.Any(prefix => !few.Reads(Encoding.UTF8.GetBytes(prefix)))));
 
     /// <summary>
-    /// The conflict that stands for a reader skipping a class. Accepting it drops the class from all lists
-    /// that the catalog has at that moment.
+    /// The conflict raised when a reader would skip a class. Accepting it drops the class from all lists that
+    /// are in the catalog at that time.
     /// </summary>
     /// <param name="reader">What <see cref="KeyOf"/> returns.</param>
     /// <param name="stored">The stored name of the class.</param>

@@ -19,10 +19,10 @@ internal sealed class ReleaseCheck(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    // All calls of the application wait for the first verdict.
+    // Retry faster before the first verdict, because all of the application's calls wait for it.
     private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(100);
 
-    // Another instance may record the build meanwhile, and the code in the refusal must still work then.
+    // Cached, so that the code in the refusal message stays valid if another instance records this build.
     private string? _newBuild;
 
     /// <summary>
@@ -35,7 +35,9 @@ internal sealed class ReleaseCheck(
 
     private IReadOnlyList<ICatalogPart> Parts => field ??= createParts();
 
-    /// <summary>The part for classes; null for a reader that has started after the first check.</summary>
+    /// <summary>
+    /// The part that compares stored classes; null for a reader that started after the first check.
+    /// </summary>
     private StoredClasses? Classes => Parts.OfType<StoredClasses>().SingleOrDefault();
 
     /// <summary>
@@ -49,22 +51,24 @@ internal sealed class ReleaseCheck(
                 .ConfigureAwait(false);
     }
 
-    /// <summary>Runs one round of the check.</summary>
-    /// <returns>False if another round must follow.</returns>
+    /// <summary>Makes one attempt at the check.</summary>
+    /// <returns>False if another attempt is needed.</returns>
     public async Task<bool> TryStepAsync(ClassScan scan, CancellationToken stop)
     {
         try
         {
             while (await RecordAsync(stop).ConfigureAwait(false) is { } catalog)
             {
-                // The scan finds classes whose shapes this release has yet to record.
+                // Loop after the scan, because it may find classes whose shapes this release has yet to
+                // record.
                 if (Classes is null || ClassScan.IsFinished(catalog)) return true;
                 if (!await scan.TryRunAsync(catalog, stop).ConfigureAwait(false)) break;
             }
         }
         catch (NotPermittedException) when (gate.Refusal is null)
         {
-            // A role that is limited to some ids cannot read the catalog, and a reader cannot change it.
+            // Admit without a check: a role that is limited to some ids cannot read the catalog, and a
+            // read-only role cannot change it.
             gate.Admit();
             return true;
         }
@@ -80,8 +84,8 @@ internal sealed class ReleaseCheck(
         failure is RaftClientException { Kind: not FailureKind.Permanent }
             and not QueryFailedException { IsFinal: true };
 
-    // A failure must not stop a restart or a rollback. If the journal refuses every request, the
-    // application's own calls report that.
+    // After a permanent failure, admit the release anyway, so that a restart or a rollback is never blocked.
+    // If the journal rejects every request, the application's own calls report that.
     private void OnFailed(Exception failure)
     {
         if (IsTransient(failure) || gate.Judged.IsCompleted)
@@ -89,8 +93,9 @@ internal sealed class ReleaseCheck(
         else AdmitUncompared(failure);
     }
 
-    // Returns null if the comparison of a new build has failed. That build waits for a comparison that
-    // succeeds, or for an operator. The build of a client-only process is never recorded, so it is not new.
+    // Returns null if the comparison of a new build has failed. That build is refused until a comparison
+    // succeeds or an operator accepts it. A client-only process never counts as a new build, because its
+    // build is never recorded.
     private async Task<Comparison?> TryCompareAsync(CatalogContent catalog, CancellationToken stop)
     {
         try
@@ -128,7 +133,8 @@ internal sealed class ReleaseCheck(
     {
         long? compared = null;
 
-        // A put that fails without a change of the revision means an unfinished import, so stop then.
+        // Stop if a put has failed although the revision is unchanged, which means that an import is
+        // unfinished.
         while (await ReadOrAdoptAsync(stop).ConfigureAwait(false) is { } catalog
             && catalog.Revision != compared)
         {

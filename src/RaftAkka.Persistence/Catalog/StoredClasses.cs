@@ -26,8 +26,8 @@ internal sealed class StoredClasses(JournalClient journal, Payloads payloads, Wr
             var (own, ran) = (ClassEntries.OfShape(stored, today), shapes[stored].ToList());
             if (ran.LastOrDefault()?.Name != own.Name) entries.Add(own);
 
-            // A release may have run before anyone stored the class. So a known build is accepted like a
-            // known shape.
+            // A release may have run before the class was first stored, and so have recorded no shape. So a
+            // known build is accepted like a known shape.
             var hasRun = newBuild is null && builds.HasAll(today.Assemblies);
             if (hasRun || ran is [] || ran.Exists(one => one.Name == own.Name)) continue;
 

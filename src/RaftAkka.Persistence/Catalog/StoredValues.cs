@@ -7,7 +7,7 @@ using RaftAkka.Persistence.Headers;
 namespace RaftAkka.Persistence.Catalog;
 
 /// <summary>A stored event or message that is not deserialized.</summary>
-/// <param name="Type">Its class; without a name if the bytes are damaged.</param>
+/// <param name="Type">Its class, whose name is empty if the bytes are corrupt.</param>
 /// <param name="Payload">What its serializer has written.</param>
 internal readonly record struct StoredValue(StoredType Type, ReadOnlyMemory<byte> Payload)
 {
@@ -25,7 +25,8 @@ internal static class StoredValues
         this JournalClient journal, long after, long through,
         [EnumeratorCancellation] CancellationToken token)
     {
-        // After a loss, the offsets have a gap, and the journal refuses a position within it.
+        // Data loss leaves a gap in the offsets, and the journal rejects a position inside it, so start
+        // before the gap.
         var gaps = await journal.GapsAsync(token).ConfigureAwait(false);
         after = gaps.ThatTook(after, Source.All)?.Survived ?? after;
         while (after < through)

@@ -16,7 +16,7 @@ internal sealed class WitnessSearch(JournalClient journal)
     /// <param name="catalog">Says where the values of the class begin.</param>
     /// <param name="stored">The class.</param>
     /// <param name="risk">Its change.</param>
-    /// <param name="ran">Its earlier shapes, with the latest release's last.</param>
+    /// <param name="ran">The class's earlier shapes. The latest release's shape comes last.</param>
     /// <param name="token">Ends the search.</param>
     /// <returns>
     /// A sentence that names an affected value; empty if the risk needs no example; null if no value is
@@ -50,7 +50,8 @@ internal sealed class WitnessSearch(JournalClient journal)
         return null;
     }
 
-    // Messages are pending only briefly, and the latest release sends them until the rollout ends.
+    // Only the latest shape matters: messages are pending only briefly, but the previous release keeps
+    // sending them until the rollout ends.
     private async Task<string?> FindMessageAsync(
         CatalogContent catalog, StoredType stored, ShapeRisk risk, ClassShape latest, CancellationToken token)
     {

@@ -48,7 +48,7 @@ internal sealed class WrittenClasses : IWrittenClasses
     {
         if (!ClassEntries.IsListable(stored)) return;
 
-        // The comparison has recorded the shapes of the classes that it has found.
+        // Skip a class that the catalog already lists, because the comparison has recorded its shape.
         var (catalog, journal, payloads) = _destination!;
         if (catalog.Find(EntryOf(role, stored, after).Name) is not null) return;
 
@@ -65,7 +65,8 @@ internal sealed class WrittenClasses : IWrittenClasses
             ? ClassEntries.OfEvent(stored, new FirstEvents(after))
             : ClassEntries.OfMessage(stored);
 
-    // A retried command arrives after the write, so it must name an earlier offset itself.
+    // A retry arrives after the event's write, so `repeated` carries an explicit offset from before that
+    // write.
     private static async Task PutAsync(JournalClient journal, CatalogEntry[] first, CatalogEntry[] repeated)
     {
         for (var entries = first; ; entries = repeated)

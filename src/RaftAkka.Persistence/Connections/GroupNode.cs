@@ -14,8 +14,9 @@ using RaftAkka.Tls;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// A journal's client, and perhaps one of its servers. They run in a host beside the application's actor
-/// system, which keeps its serializers and its remoting. The store beside a journal is hosted likewise.
+/// A journal's client, and optionally one of its servers. They run in a separate host, so the application's
+/// actor system keeps its own serializers and remoting. The key-value store that accompanies a journal is
+/// hosted the same way.
 /// </summary>
 internal sealed class GroupNode
 {
@@ -75,7 +76,7 @@ internal sealed class GroupNode
     /// <summary>The server in this process; null if there is none.</summary>
     public HostedGroup? Server { get; }
 
-    /// <summary>Whether the server is alone, and has no port.</summary>
+    /// <summary>Whether the server is embedded: the group's only member, without a port.</summary>
     public bool IsEmbedded => _plan.IsEmbedded && Server is not null;
 
     /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
@@ -86,7 +87,9 @@ internal sealed class GroupNode
         ? RaftHost.Of(_client!.System).Certificates.Problems
         : await Server.Health.WarningsAsync(GroupHealth.ShortTimeout, stop).ConfigureAwait(false));
 
-    /// <summary>Ends when the open calls have their results, and the directory is free.</summary>
+    /// <summary>
+    /// Completes when the pending calls have their results and the data directory is unlocked.
+    /// </summary>
     /// <param name="drains">Whether to wait for those results. Otherwise the calls fail at once.</param>
     public async Task StopAsync(bool drains = true)
     {
@@ -111,7 +114,8 @@ internal sealed class GroupNode
                 Client.Dispose();
                 break;
 
-            // Calls wait for this start. An earlier one would be refused, and pause before its next try.
+            // Start the client only once the server is leader; calls wait until then. An earlier client would
+            // be rejected, and back off before its retry.
             case RaftLeaderChanged { IsLeader: true } when _client is null && !Client.Stopped.IsCompleted:
                 if (server.Share!.TryAdd(_owner, server: null) is { } share)
                     _client = new OwnClient(Client, _plan.Client.Settings, share);

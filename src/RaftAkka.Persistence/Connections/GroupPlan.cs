@@ -11,10 +11,10 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Persistence.Connections;
 
-/// <summary>What a journal's section asks for.</summary>
+/// <summary>The resolved settings of a journal's configuration section.</summary>
 /// <param name="Server">The server in this process; null if there is none.</param>
 /// <param name="Client">The client.</param>
-/// <param name="IsEmbedded">Whether the server is alone, and has no port.</param>
+/// <param name="IsEmbedded">Whether the server is the group's only member, and has no port.</param>
 internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsEmbedded)
 {
     public const string EmbeddedId = "n1";
@@ -27,18 +27,23 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             .GetObject().Items.Keys,
     ];
 
-    /// <summary>The group that <see cref="Beside"/> has named; null if there is none.</summary>
+    /// <summary>
+    /// The other group on the node's port, set by <see cref="Beside"/>; null if there is none.
+    /// </summary>
     public GroupName? GroupBeside { get; private init; }
 
     /// <summary>
-    /// The TLS rule for the server's ports. Its advice names the settings of the hosting API in use.
+    /// The TLS rule for the server's ports. Its error messages name the settings of the hosting API in use.
     /// </summary>
     public TlsRule Tls { get; init; } = TlsRule.InHocon(Client.Config);
 
     /// <summary>Whether the <see cref="ReadBackCheck"/> is on.</summary>
     public bool ReadsBack { get; private init; }
 
-    /// <summary>Only a <see cref="TemporaryJournal"/> starts while a tool loads the application.</summary>
+    /// <summary>
+    /// Whether the group starts while a tool inspects the application. Only a <see cref="TemporaryJournal"/>
+    /// does.
+    /// </summary>
     public bool RunsInInspection { get; init; }
 
     /// <summary>Tells the server who bootstraps its cluster; null to leave the plan unchanged.</summary>
@@ -46,12 +51,12 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         ? this
         : this with { Server = Server with { Settings = Server.Settings with { Founder = kind } } };
 
-    /// <summary>Lets a new group's numbers begin beyond those of any group that it replaces.</summary>
+    /// <summary>Makes a new group's counters start above those of any group that it replaces.</summary>
     public GroupPlan BeginningAsAfterLoss() => Server is null
         ? this
         : this with { Server = Server with { Settings = Server.Settings with { BeginsAsAfterLoss = true } } };
 
-    /// <summary>Names the other group on the node's port.</summary>
+    /// <summary>Records which other group shares the node's port.</summary>
     public GroupPlan Beside(GroupPlan other) => this with { GroupBeside = other.Server?.Settings.Group };
 
     /// <summary>Tells the server which groups are restored together with it.</summary>
@@ -80,18 +85,21 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         }
     }
 
-    /// <summary>A section's data directory, or else that of its file, which is in <c>home</c>.</summary>
+    /// <summary>
+    /// The section's data directory, or else the one in its config file, resolved against <c>home</c>.
+    /// </summary>
     public static string? DirectoryOf(SettingReader section, SettingReader file, string home) =>
         section.Text("data-directory")
         ?? (file.Text("data-directory") is { } inFile ? Path.Combine(home, inFile) : null);
 
-    /// <summary>Plans the journal that has its section at a path of the application's HOCON.</summary>
+    /// <summary>Resolves the settings of the journal section at a path in the application's HOCON.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static GroupPlan Read(Config application, string plugin, ConfigFiles? files = null) =>
         Create(plugin, [SectionOf(application, plugin, mayBegin: true)], application, files ?? new());
 
     /// <summary>
-    /// A journal's section. The caller and the snapshot store can turn auto-initialize off.
+    /// A journal's section, with auto-initialize turned off if the caller or the snapshot store's section
+    /// turns it off.
     /// </summary>
     public static SettingValues SectionOf(Config application, string plugin, bool mayBegin)
     {
@@ -102,9 +110,9 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             : new(new SettingLayers(SettingValues.OfTexts(("auto-initialize", "off")), section).Config);
     }
 
-    /// <summary>Plans a server and its client, or only a client, as the sources ask.</summary>
+    /// <summary>Resolves the settings of a server and its client, or of only a client.</summary>
     /// <param name="path">The path of the section in messages.</param>
-    /// <param name="sections">Sources with the keys of a journal's section, the strongest first.</param>
+    /// <param name="sections">Sources with the keys of a journal's section, highest priority first.</param>
     /// <param name="application">The application's configuration, for its log level.</param>
     /// <param name="files">Reads the file that a section names.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
@@ -116,7 +124,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         var file = files.Load(own.Text("config-file"), mistakes);
         var logLevel = $"akka.loglevel = {application.GetString("akka.loglevel")}";
 
-        // Every other key is left in, so that a misspelt one is a mistake.
+        // Remove only the plugin's own keys, so that a misspelt key is reported as an error.
         SettingValues[] sources =
         [
             .. sections.Select(section => section.Without(PluginKeys.Contains)), file,
@@ -164,7 +172,7 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
         }.FoundedBy(founder);
     }
 
-    // The plugin's empty default must not hide the value of a weaker source.
+    // Skip sources without a value: the plugin's empty default must not hide a lower-priority source.
     private static bool ReadsBackIn(IEnumerable<SettingValues> sources, List<string> mistakes) =>
         new SettingLayers([.. sources.Where(source => source.Has(ReadBackCheck.Setting))])
             .Reader(mistakes).Boolean(ReadBackCheck.Setting, true);

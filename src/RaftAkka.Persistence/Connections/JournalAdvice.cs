@@ -5,17 +5,20 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// Servers of all releases advise commands of raftakka, which act on one group. The operator of a journal has
-/// the same commands in raftakka-journal, where they also cover the leases.
+/// Rewrites the advice in server messages. Servers of all releases suggest <c>raftakka</c> commands, which
+/// act on one group. A journal's operator should use the same commands of <c>raftakka-journal</c>, which also
+/// cover the leases group.
 /// </summary>
 internal static partial class JournalAdvice
 {
     public const string Tool = "raftakka-journal";
 
-    /// <summary>The text with that tool in each command that it has.</summary>
+    /// <summary>
+    /// Replaces <c>raftakka</c> with <c>raftakka-journal</c> in the commands that both have.
+    /// </summary>
     public static string In(string text) => SharedCommand().Replace(text, Tool);
 
-    /// <summary>An application whose log gets that tool's name in the advice of its servers.</summary>
+    /// <summary>Returns an owner that applies this replacement to its servers' log messages.</summary>
     public static HostOwner For(HostOwner owner) =>
         owner with { Log = logged => owner.Log(LogIds.Reworded(logged, In)) };
 

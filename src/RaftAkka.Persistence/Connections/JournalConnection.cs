@@ -37,7 +37,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private volatile Started? _started;
 
     /// <summary>
-    /// The journal's calls. A start that has failed is tried again, because its cause can pass.
+    /// The journal's client. A failed start is retried on each access, because its cause may be temporary.
     /// </summary>
     public JournalClient Client => Start().Client;
 
@@ -55,7 +55,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     public SkippedSnapshots Skipped { get; } = new();
 
-    /// <summary>A test may replace it with a watch that notices no erase.</summary>
+    /// <summary>A test may replace this with a watcher that detects no erasures.</summary>
     public EraseWatch Erases
     {
         get => LazyInitializer.EnsureInitialized(ref field, () => new EraseWatch(application, () => Client));
@@ -81,7 +81,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     public static JournalConnection Of(ActorSystem system, string plugin) =>
         ((Connections)system.RegisterExtension(new Provider())).Of(plugin);
 
-    /// <summary>The plan's switch for the read-back check. Nothing is stored before the start.</summary>
+    /// <summary>
+    /// Whether the read-back check is on. True before the start, when nothing is stored yet.
+    /// </summary>
     public bool ReadsBack() => _started?.ReadsBack ?? true;
 
     /// <summary>The serializers for a part that stores events or messages.</summary>
@@ -90,8 +92,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         Payloads.Of(application, plugin, section, ReadsBack, Release.Written);
 
     /// <summary>
-    /// Starts from a plugin's constructor. If that threw, actors would wait for a dead plugin instead of
-    /// getting the reason with their first call.
+    /// Starts the journal from a plugin's constructor, and only logs a failure. If the constructor threw,
+    /// actors would wait for a dead plugin instead of getting the error from their first call.
     /// </summary>
     /// <param name="waits">Whether to wait for an embedded server.</param>
     public JournalConnection StartOrLog(bool waits = false)
@@ -103,7 +105,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         }
         catch (ObjectDisposedException)
         {
-            // The application ends.
+            // The application is shutting down.
         }
         catch (Exception e)
         {
@@ -115,8 +117,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     }
 
     /// <summary>
-    /// Waits until an embedded server serves, so that its start takes no time from the first call. A cluster
-    /// may need nodes that start later.
+    /// Waits until an embedded server is ready, so that its startup does not use up the first call's timeout.
+    /// Does not wait for a cluster, which may need nodes that start later.
     /// </summary>
     /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public RaftClient StartAndWait()
@@ -128,13 +130,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         }
         catch (QueryFailedException)
         {
-            // It takes long, perhaps to import a backup. Calls wait for it as for any server.
+            // The server is slow to start, perhaps restoring a backup. Calls wait for it as for any server.
         }
 
         return host.Client;
     }
 
-    /// <summary>Starts the journal as a part of a node that has planned it, and that will stop it.</summary>
+    /// <summary>Starts the journal for a node that has resolved its settings and will also stop it.</summary>
     public GroupNode StartAsPlanned(GroupPlan plan, ConfigFiles files)
     {
         lock (_starting)
@@ -218,7 +220,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             plan.Within(node), files, plan.IsEmbedded ? EmbeddedInCluster.Of(application, plugin) : null);
     }
 
-    // Its writes wait for no membership, and its deletes for no view.
+    // A temporary journal's writes do not wait for cluster membership, nor its deletes for views.
     private Started StartTemporary()
     {
         var plan = TemporaryJournal.Plan(application, plugin);

@@ -6,11 +6,11 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Persistence.Connections;
 
-/// <summary>Checks that Raft's port is protected, before a journal that is not embedded starts.</summary>
+/// <summary>Checks that the Raft port is secured, before a non-embedded journal starts.</summary>
 internal static class JournalPorts
 {
-    /// <returns>The plan, with the rule that its server's start applies.</returns>
-    /// <exception cref="RaftConfigurationException">A security setting would not apply.</exception>
+    /// <returns>The plan, with the TLS rule that its server applies at startup.</returns>
+    /// <exception cref="RaftConfigurationException">A security setting would be ignored.</exception>
     public static GroupPlan Check(ActorSystem application, string plugin, GroupPlan plan)
     {
         var config = plan.Client.Config;

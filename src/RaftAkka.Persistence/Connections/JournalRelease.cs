@@ -27,7 +27,7 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
         new(() => [.. DeclaredIn(application).Where(part => part.JournalIn(application) == plugin)],
             LazyThreadSafetyMode.PublicationOnly);
 
-    // Null before the journal's start, and for a tool.
+    // Null before the journal starts, and in an offline tool.
     private volatile Source? _source;
 
     /// <summary>Holds the verdict on the stored classes, and on all parts that the host declares.</summary>
@@ -72,7 +72,7 @@ internal sealed class JournalRelease(ExtendedActorSystem application, string plu
                 .ConfigureAwait(false);
         }
 
-        // The refusal must stop a rollout, but must not take an instance out of service.
+        // A refused reader must stop a rollout, but must not take a running instance out of service.
         IEnumerable<Problem> FindProblems()
         {
             if (!Gate.Admitted.IsCompleted || gate.Admitted.IsCompleted) return [];

@@ -6,21 +6,25 @@ using RaftAkka.Server.Reads;
 
 namespace RaftAkka.Persistence.Connections;
 
-/// <summary>The journal's server in this process, for code that keeps data current from it.</summary>
+/// <summary>
+/// The journal's server in this process, for code that keeps cached data up to date from it.
+/// </summary>
 internal sealed class LocalReplica(HostedGroup server, ReplicaFeed feed)
 {
     private readonly IActorRefProvider _provider = ((ExtendedActorSystem)server.System).Provider;
 
-    // Each restart brings another actor.
+    // A selection, not a reference, because each restart of the server creates a new actor.
     private readonly ActorSelection _actor = new(server.Node, "server");
 
     public ReplicaFeed Feed => feed;
 
-    /// <summary>Passes when the feed has told of everything that was committed before it began.</summary>
+    /// <summary>
+    /// Starts a read barrier, which passes once the feed has delivered everything committed before it began.
+    /// </summary>
     public void StartBarrier(IBarrierWaiter waiter)
     {
-        // A single caller runs the server on its own thread, which saves waking another. Under load, the
-        // barrier waits behind the pool's work, so that more readers share it.
+        // If the thread pool is idle, run the server's actors inline to avoid a thread switch. Otherwise
+        // queue the barrier on the pool, so that more readers can share it.
         if (RunQueue.IsPoolIdle) Send(waiter);
         else PoolWork.Shared.Run(() => Send(waiter));
     }

@@ -10,9 +10,9 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// The empty journal of an application during an <see cref="Inspection"/>. Its plan takes nothing from the
-/// application's section, so it knows no real directory, server or backup target. It answers reads, and
-/// refuses the application's writes.
+/// The empty journal that an application gets during an <see cref="Inspection"/>. It ignores the
+/// application's journal section, so it cannot touch a real directory, server or backup target. It serves
+/// reads, and rejects the application's writes.
 /// </summary>
 internal static class TemporaryJournal
 {
@@ -34,7 +34,7 @@ internal static class TemporaryJournal
                 + "HOCON, and set no transport-class or enabled-transports.",
             ]);
 
-        // The application may have turned the check off.
+        // Turn the read-back check off, because the application's own section may have done so.
         var section = SettingValues.OfTexts(("data-directory", directory), (ReadBackCheck.Setting, "off"));
         return GroupPlan.Create(plugin, [section], application.Settings.Config, new ConfigFiles()) with
         {
@@ -50,7 +50,8 @@ internal static class TemporaryJournal
                 + $"queues if Assembly.GetEntryAssembly()?.GetName().Name is \"{Inspection.EntryName}\"."
             : null;
 
-    // An entity only answers a query after its coordinator and its shard have stored where it runs.
+    // Allow sharding's own writes: an entity answers a query only after its coordinator and its shard have
+    // stored where it runs.
     private static bool IsOfSharding(JournalRequest request) =>
         Encoding.UTF8.GetString(request.Scope.Span) is var id
         && (id.StartsWith("/sharding/", StringComparison.Ordinal)
@@ -64,7 +65,8 @@ internal static class TemporaryJournal
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It is gone already, or Windows keeps its open files. A leftover must not fail the tool.
+            // The directory is already gone, or Windows still has its files open. That must not fail the
+            // tool.
         }
     }
 }

@@ -5,8 +5,8 @@ using RaftAkka.Persistence.Wire;
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
-/// The calls of an application's groups that begin a trace: the writes and deletes of persistent actors.
-/// Other calls only continue one, so the polls and renewals of an idle instance make none.
+/// Selects the calls that start a new trace: the writes and deletes of persistent actors. Other calls only
+/// continue an existing trace, so an idle instance's polls and lease renewals create none.
 /// </summary>
 internal static class TraceRoots
 {
@@ -16,7 +16,7 @@ internal static class TraceRoots
 
         try
         {
-            // An aggregate's write without a trace belongs to a request that was not sampled.
+            // Exclude aggregates' writes: if one has no trace, its request was not sampled.
             return RequestFrame.Decode(call.Body).Kind is not (FrameKind.StoreDecisions
                     or FrameKind.StoreLargeDecision or FrameKind.EraseWithRecipients)
                 && RequestDecoder.Decode(call.Body) is ActorCommand;

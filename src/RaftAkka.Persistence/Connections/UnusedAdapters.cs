@@ -45,7 +45,7 @@ internal static class UnusedAdapters
             .Select(name => ClassAt(HoconTree.Find(journal, "event-adapters"), name))
             .OfType<string>();
 
-    // Without the assembly, which HOCON and Akka.Hosting spell differently.
+    // Drops the assembly name, which HOCON and Akka.Hosting spell differently.
     private static string? ClassAt(HoconValue? section, string key) =>
         section?.GetObject()?.GetKey(key)?.GetString()?.Split(',')[0].Trim();
 

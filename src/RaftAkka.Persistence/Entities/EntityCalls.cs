@@ -4,17 +4,17 @@ using RaftAkka.Persistence.AkkaInternals;
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
-/// The open erases and purges that one incarnation of an entity has called. If one erases the entity itself,
-/// its restart asks this class which messages are their results.
+/// Tracks the pending erase and purge calls of one entity incarnation. If a call erases the entity itself,
+/// the entity's restart asks this class which messages in the mailbox are the calls' results.
 /// </summary>
 /// <remarks>
-/// Neither the type nor the sender of a message tells that. But <c>PipeTo</c> sends while its task completes.
-/// So we complete the task while the entity takes no message and its parent passes on no command, and note
-/// the positions by which the mailbox grows.
+/// A result cannot be recognized by its type or sender. But <c>PipeTo</c> sends synchronously when its task
+/// completes. So this class completes the task while the entity processes no message and its parent forwards
+/// no command, and records the mailbox positions that are added meanwhile.
 /// </remarks>
 internal sealed class EntityCalls(LocalCell cell)
 {
-    // It flows with the calling code, which continues on another thread if a call ends while it is awaited.
+    // An AsyncLocal, because the entity's code continues on another thread after it awaits a call.
     private static readonly AsyncLocal<IActorRef?> Continued = new();
 
     private readonly Lock _changing = new();
@@ -23,10 +23,10 @@ internal sealed class EntityCalls(LocalCell cell)
     private int _open;
     private int _openSelfErases;
 
-    /// <summary>The entity whose earlier call the running code has awaited.</summary>
+    /// <summary>The entity whose code is running now, as the continuation of an earlier call.</summary>
     public static IActorRef? EarlierCaller => Continued.Value;
 
-    /// <param name="call">Reports each failure in its task.</param>
+    /// <param name="call">Must not throw; it reports failures through its task.</param>
     /// <param name="isSelfErase">Whether it erases the entity's own id.</param>
     public Task<bool> RunAsync(Func<Task<bool>> call, bool isSelfErase)
     {
@@ -42,9 +42,10 @@ internal sealed class EntityCalls(LocalCell cell)
         return returned.Task;
     }
 
-    /// <summary>The entity must take no message from now until the task has ended.</summary>
+    /// <summary>The entity must process no messages from now until the returned task completes.</summary>
     /// <returns>
-    /// The positions of the results in the mailbox, once no call is open. Null unless it is erasing itself.
+    /// The mailbox positions of the results, once no call is pending. Null unless the entity is erasing
+    /// itself.
     /// </returns>
     public Task<int[]>? FindResults()
     {
@@ -65,7 +66,7 @@ internal sealed class EntityCalls(LocalCell cell)
             isHeld = _results is { Task.IsCompleted: false };
         }
 
-        // A parent that has stopped, or blocks its thread, must not keep the call from returning.
+        // Wait with a timeout: a stopped or blocked parent must not keep the call from returning.
         if (isHeld && LocalCell.Of(cell.Parent) is { } parent)
             await ActorThread.RunBeforeNextMessage(parent, () => CompleteAndNotePositions(call, returned))
                 .WaitAsync(EraseWatch.RestartTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -79,7 +80,8 @@ internal sealed class EntityCalls(LocalCell cell)
     {
         if (returned.Task.IsCompleted) return;
 
-        // The application's code must not run in the parent's context, and the pool may have no free thread.
+        // Use a dedicated thread: the application's continuation must not run in the parent's context, and
+        // the pool may have no free thread.
         var completion = Task.Factory.StartNew(
             Complete, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         if (!completion.Wait(EraseWatch.RestartTimeout)) return;

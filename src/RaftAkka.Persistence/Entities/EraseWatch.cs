@@ -10,12 +10,12 @@ using RaftAkka.Persistence.Erasing;
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
-/// Restarts the persistent actors of this node whose ids are erased, sharded or not. While it has such
-/// entities, one long poll tells it which ids to check.
+/// Restarts this node's persistent actors, sharded or not, when their ids are erased. While the node has any
+/// persistent actors, a single long poll reports which ids to check.
 /// </summary>
 internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal)
 {
-    /// <summary>An erase waits so long for an entity whose handler blocks its thread.</summary>
+    /// <summary>How long an erasure waits for an entity whose handler blocks its thread.</summary>
     public static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -28,7 +28,8 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
     private readonly RunningEntities _entities = new();
     private bool _isFollowing;
 
-    // Erases up to this offset may have been handled already, without the entities that are added later.
+    // Erasures up to this offset may already have been handled, so an entity that is added with an older
+    // offset must be checked separately.
     private long _handledThrough;
 
     /// <summary>Calls <see cref="RestartAsync"/> on the other nodes, if this one knows them.</summary>
@@ -52,13 +53,15 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
         return CheckAsync(entity);
     }
 
-    /// <summary>Runs an erase or a purge, among the <see cref="EntityCalls"/> if an entity calls.</summary>
+    /// <summary>
+    /// Runs an erasure or a purge. If the caller is an entity, its <see cref="EntityCalls"/> tracks the call.
+    /// </summary>
     /// <param name="erasedId">Null for a purge.</param>
-    /// <param name="call">Reports each failure in its task.</param>
+    /// <param name="call">Must not throw; it reports failures through its task.</param>
     public Task<bool> RunForCallerAsync(string? erasedId, Func<Task<bool>> call)
     {
-        // An entity's code may continue on a thread whose current actor is another. For example, Akka's
-        // TestKit leaves its test actors on threads of the pool.
+        // An entity's code may continue on a thread whose current actor is a different one. For example,
+        // Akka's TestKit leaves its test actors set on pool threads.
         var entity = Find(CurrentActor.Self) ?? Find(EntityCalls.EarlierCaller);
         return entity is null ? call() : entity.Calls.RunAsync(call, entity.Id == erasedId);
     }
@@ -139,7 +142,7 @@ internal sealed class EraseWatch(ActorSystem system, Func<JournalClient> journal
         return news.LastOffset;
     }
 
-    // An entity is either in the result, or checks itself when it is added.
+    // Runs under the lock, so each entity is either found here or checked by AddAsync.
     private List<RunningEntity> Take(long through, IEnumerable<ushort>? fingerprints)
     {
         lock (_changing)

@@ -6,10 +6,11 @@ using RaftAkka.AkkaInternals;
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
-/// Lets a shard region find the shards that it has remembered in Akka's default <c>state-store-mode</c>,
-/// <c>persistence</c>. In the mode <c>ddata</c>, another actor recovers the coordinator's id, and ignores its
-/// old events. Akka's guide for that change binds an adapter to those events, but a binding would also break
-/// each region that keeps the old mode. So the journal uses that adapter only for the new actor.
+/// Lets a shard region that has switched from Akka's default <c>state-store-mode</c>, <c>persistence</c>, to
+/// <c>ddata</c> find its remembered shards. In <c>ddata</c> mode, a different actor recovers the
+/// coordinator's persistence id, and ignores the old events. Akka's migration guide binds an adapter to those
+/// events, but a binding would break every region that keeps the old mode. So the journal applies that
+/// adapter only for the new actor.
 /// </summary>
 internal static class RememberedShards
 {

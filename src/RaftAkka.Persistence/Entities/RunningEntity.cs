@@ -23,7 +23,7 @@ internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory hist
 
     public EntityCalls Calls => LazyInitializer.EnsureInitialized(ref _calls, () => new EntityCalls(cell));
 
-    /// <summary>Whether the entity has read its id before an erase.</summary>
+    /// <summary>Whether the entity's id has been erased since the entity recovered.</summary>
     /// <param name="journal">The id's journal.</param>
     /// <param name="erasedAt">The offset of the id's last erase.</param>
     public async Task<bool> IsErasedAsync(JournalClient journal, long erasedAt)
@@ -31,7 +31,8 @@ internal sealed class RunningEntity(LocalCell cell, string id, ActorHistory hist
         if (history.Offset < erasedAt) return true;
         if (!history.HasOnlySnapshots) return false;
 
-        // Before feature level 7, the erase of an id without events leaves no mark.
+        // Below feature level 7, erasing an id without events leaves no marker, so check if its snapshots are
+        // gone.
         var any = new FindSnapshot(Name, new SnapshotRange(From: 0, To: long.MaxValue));
         return (await journal.QueryAsync(any, default).ConfigureAwait(false)).Header is null;
     }

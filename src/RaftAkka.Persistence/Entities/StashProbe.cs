@@ -4,7 +4,7 @@ using RaftAkka.Persistence.AkkaInternals;
 namespace RaftAkka.Persistence.Entities;
 
 /// <summary>
-/// Finds out whether a persistent actor takes commands now. While it recovers, and while it waits for a
+/// Detects whether a persistent actor is processing commands now. While it recovers, and while it waits for a
 /// <c>Persist</c>, Akka stashes them instead.
 /// </summary>
 internal static class StashProbe

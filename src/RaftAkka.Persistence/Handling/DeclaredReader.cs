@@ -14,13 +14,15 @@ internal sealed record DeclaredReader(
 {
     public string Key => ReaderEntry.KeyOf(Kind, Name);
 
-    /// <summary>The ids that a projection reads. The servers select those of a view.</summary>
+    /// <summary>The ids that a projection reads. For a view, the servers do the filtering.</summary>
     public IdChoice? Ids { get; init; }
 
     /// <summary>Names the class or the function that handles a projection's events.</summary>
     public string? Handler { get; init; }
 
-    /// <summary>Its tag; null if it has none, or if it may start before any event has the tag.</summary>
+    /// <summary>
+    /// The tag that some event must have; null if the reader has no tag, or allows an unused one.
+    /// </summary>
     public string? RequiredTag { get; init; }
 
     public string JournalIn(ActorSystem system) => Journal;

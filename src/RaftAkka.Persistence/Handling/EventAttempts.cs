@@ -14,7 +14,7 @@ internal sealed class EventAttempts(HandlerPlan plan)
     private int _attempts;
     private string? _loggedWait;
 
-    /// <summary>The number of the event's failures, with those that were no attempt.</summary>
+    /// <summary>How often the event has failed, including failures that do not count as attempts.</summary>
     public int Failures { get; private set; }
 
     /// <summary>Counts and logs a failure.</summary>
@@ -56,7 +56,9 @@ internal sealed class EventAttempts(HandlerPlan plan)
         return ProjectionText.ForRetry(failed, error);
     }
 
-    /// <summary>Forgets the failures of an event that is passed, because a reset may bring it back.</summary>
+    /// <summary>
+    /// Clears the failure count once the event has been passed, because a reset may replay it.
+    /// </summary>
     public void OnStored(long offset)
     {
         if (offset >= _offset) CountFor(0);
@@ -69,7 +71,7 @@ internal sealed class EventAttempts(HandlerPlan plan)
         Failures = 0;
     }
 
-    // The record is data, which its readers escape.
+    // The error text is stored unescaped; code that displays it escapes it.
     private RecordSkip SkipOf(PendingEvent skipped, Exception error)
     {
         string text = new([.. $"{error.GetType().Name}: {error.Message}".Take(ErrorLengthMax)]);

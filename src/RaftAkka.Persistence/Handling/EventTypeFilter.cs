@@ -15,27 +15,27 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// Passes over the events whose types a projection or a view has not named. Where the bytes leave a doubt, it
-/// deserializes the event, so it never hides one of the named types. All members are thread-safe.
+/// Skips the events whose types a projection or a view has not listed. If the stored bytes do not reveal the
+/// type, it deserializes the event, so it never hides an event of a listed type. Thread-safe.
 /// </summary>
 /// <remarks>
-/// The name of a class decides. A manifest that only its serializer understands may stand for several types,
-/// so only <see cref="Manifests"/> leaves one out. A class with an event adapter is always read, because the
-/// adapter may turn it into a named one. For the same reason, an event mender makes it read every event.
+/// The filter goes by the stored class name. A serializer-specific manifest may represent several types, so
+/// only <see cref="Manifests"/> can exclude it. A class with an event adapter is always read, because the
+/// adapter may convert it to a listed type. For the same reason, every event is read if there is an upcaster.
 /// </remarks>
-/// <param name="named">The types as the handler gets them; none for all events.</param>
+/// <param name="named">The listed types, as the handler receives them; empty for all events.</param>
 /// <param name="payloads">The journal's serializers.</param>
 /// <param name="adapters">The journal's event adapters.</param>
-/// <param name="log">Hears of each unknown class.</param>
+/// <param name="log">Logs each unknown class.</param>
 internal sealed class EventTypeFilter(
     IReadOnlyList<Type> named, Payloads payloads, EventAdapters adapters, ILoggingAdapter log)
 {
-    // A serializer may put data into its manifests.
+    // Limits the cache, because a serializer may put data into its manifests, which makes them all distinct.
     private const int KnownMax = 4096;
 
     private readonly ConcurrentDictionary<StoredType, bool> _isWanted = new();
 
-    /// <summary>The manifests that are read, of those that name no class; none for all.</summary>
+    /// <summary>The manifests to read, among those that are not class names; empty for all.</summary>
     public IReadOnlyList<string> Manifests { get; init; } = [];
 
     /// <summary>The ids whose events are read; null for all that the servers send.</summary>
@@ -54,8 +54,8 @@ internal sealed class EventTypeFilter(
     }
 
     /// <summary>
-    /// Whether a class that this process lacks may be one of the named types. It may derive from one that is
-    /// not sealed, or have moved to another namespace or assembly.
+    /// Whether a class that this process lacks may be one of the listed types. It may derive from an unsealed
+    /// listed type, or have moved to another namespace or assembly.
     /// </summary>
     public static bool MayBeNamed(IReadOnlyList<Type> named, StoredType stored)
     {
@@ -110,12 +110,12 @@ internal sealed class EventTypeFilter(
         if (isWanted) return decoder.Read(record);
         if (payloads.Mender is null) return null;
 
-        // Only deserializing shows whether the mender gets the event, and it may return any type.
+        // Only deserializing shows whether the upcaster is applied to the event, and it may return any type.
         var decoded = decoder.Decode(record);
         return decoded.IsMended || decoded.Failure is { IsOfMender: true } ? decoded.OrThrow() : null;
     }
 
-    // The serializer may know the class by another name.
+    // Try to deserialize it anyway, because the serializer may know the class by another name.
     private IPersistentRepresentation? ReadUnknownClass(
         ReadOnlySpan<byte> record, StoredType stored, EventDecoder decoder)
     {
@@ -132,7 +132,7 @@ internal sealed class EventTypeFilter(
         return null;
     }
 
-    // Null if the name is that of a class which this process lacks.
+    // Whether to read events of this type; null if it names a class that this process lacks.
     private bool? Judge(StoredType stored)
     {
         if (!IsTypedValue(stored) && !NamesClass(stored))

@@ -3,10 +3,10 @@ using Akka.Event;
 
 namespace RaftAkka.Persistence.Handling;
 
-/// <summary>What running the handlers of a projection or a view takes, in one process.</summary>
+/// <summary>Everything that one process needs to run the handlers of a projection or a view.</summary>
 /// <param name="Noun">"projection" or "view", for messages.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="Limits">Its valid times.</param>
+/// <param name="Limits">Its back-off, handler timeout and maximum lag.</param>
 /// <param name="Types">The events that its handler gets, with the journal's serializers and adapters.</param>
 /// <param name="Log">The application's log.</param>
 internal abstract record HandlerPlan(
@@ -28,17 +28,19 @@ internal abstract record HandlerPlan(
     /// <summary>A sentence that says how to get past an event.</summary>
     public abstract string CureFor(PendingEvent stuck);
 
-    /// <summary>Names a worker at the beginning of a sentence.</summary>
+    /// <summary>
+    /// The worker's name for the start of a message, such as "Worker 2 of the projection orders".
+    /// </summary>
     public abstract string Subject(int worker);
 
-    /// <summary>Await it to continue in a work item of its own.</summary>
+    /// <summary>Await the result to continue in a separate work item.</summary>
     public ThreadSwitch LeaveThread() => new(this);
 
-    /// <summary>Runs work in a work item of its own, and never within this call.</summary>
+    /// <summary>Runs the action in a separate work item, never inline.</summary>
     public virtual void Queue(Action work) =>
         DelayAsync(TimeSpan.Zero, default).ConfigureAwait(false).GetAwaiter().OnCompleted(work);
 
-    /// <summary>Waits for a task that never fails, for at most a time on <see cref="Clock"/>.</summary>
+    /// <summary>Waits for a task that never fails, with a timeout measured by <see cref="Clock"/>.</summary>
     public async Task<bool> EndsWithinAsync(Task task, TimeSpan time, CancellationToken stop)
     {
         await task.WaitAsync(time, Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

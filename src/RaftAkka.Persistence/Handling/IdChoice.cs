@@ -10,9 +10,9 @@ namespace RaftAkka.Persistence.Handling;
 /// </summary>
 internal sealed record AggregatePrefix(Type Class, string IdPrefix);
 
-/// <summary>The persistence ids that the options of a view or a projection name.</summary>
+/// <summary>The persistence ids that the options of a view or a projection select.</summary>
 /// <param name="Prefixes">Its <c>IdPrefixes</c>.</param>
-/// <param name="Aggregates">The classes of its calls of <c>From</c>.</param>
+/// <param name="Aggregates">The aggregate classes passed to its <c>From</c> calls.</param>
 internal sealed record IdChoice(IReadOnlyList<string> Prefixes, IReadOnlyList<Type> Aggregates)
 {
     public IEnumerable<string> Mistakes()

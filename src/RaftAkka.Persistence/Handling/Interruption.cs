@@ -3,7 +3,7 @@ namespace RaftAkka.Persistence.Handling;
 /// <summary>Why a worker cannot simply continue with its next event.</summary>
 internal abstract record Interruption;
 
-/// <summary>The worker no longer owns its slices. That is no failure of an event.</summary>
+/// <summary>The worker no longer owns its slices. This does not count as an event failure.</summary>
 internal sealed record ClaimLost : Interruption;
 
 /// <summary>The worker has not got past an event.</summary>
@@ -14,7 +14,9 @@ internal abstract record EventFailure(PendingEvent Event, Exception Error) : Int
 /// </summary>
 internal sealed record AttemptFailed(PendingEvent Event, Exception Error) : EventFailure(Event, Error);
 
-/// <summary>The worker has no handler. That says nothing about the event, so it is no attempt.</summary>
+/// <summary>
+/// The handler could not be created. That is not the event's fault, so it does not count as an attempt.
+/// </summary>
 internal sealed record HandlerMissing(PendingEvent Event, Exception Error) : EventFailure(Event, Error);
 
 /// <summary>

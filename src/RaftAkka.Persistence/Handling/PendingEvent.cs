@@ -42,8 +42,8 @@ internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> R
 
 /// <summary>An event whose handler has succeeded, with what the worker has to store for it.</summary>
 /// <param name="Event">The event.</param>
-/// <param name="Effects">The handler's encoded calls of its context.</param>
-/// <param name="Bytes">About the size of the effects in a command.</param>
+/// <param name="Effects">The encoded calls that the handler made on its context.</param>
+/// <param name="Bytes">The approximate size of the effects in a command.</param>
 /// <param name="ReminderEdits">The number of messages and changes of reminders in the effects.</param>
 internal sealed record HandledEvent(
     PendingEvent Event, IReadOnlyList<ProjectionEffect> Effects, int Bytes, int ReminderEdits);

@@ -8,10 +8,11 @@ namespace RaftAkka.Persistence.Handling;
 /// <summary>Makes ids and errors safe for the log, and short enough for the journal's status.</summary>
 internal static class ProjectionText
 {
-    // With an event's name, a cure and the words between them, that fits JournalLimits.FailureBytesMax.
+    // Leaves room for the event's name, the advice and the rest of the sentence in
+    // JournalLimits.FailureBytesMax.
     private const int ErrorBytesMax = 800;
 
-    /// <summary>One escaped line, which loses its end beyond a size in UTF-8.</summary>
+    /// <summary>Escapes the text to one line, and truncates it to a size in UTF-8 bytes.</summary>
     public static string Line(string text, int bytesMax)
     {
         var line = new StringBuilder();
@@ -31,7 +32,9 @@ internal static class ProjectionText
 
     public static string MessageOf(Exception error) => MessageText.Line(error.Message ?? "");
 
-    /// <summary>A sentence for the status on all nodes. Store it with the offset before its event.</summary>
+    /// <summary>
+    /// A sentence for the status that all nodes see. Store it with the offset before the failed event.
+    /// </summary>
     public static RecordFailure ForStatus(string sentence) => new(Encoding.UTF8.GetBytes(sentence));
 
     /// <summary>The status of a retry. Programs read it, so it has the form that 0.3.0 stores.</summary>
@@ -42,7 +45,7 @@ internal static class ProjectionText
     public static string AsSentence(string status) =>
         status.StartsWith("It ", StringComparison.Ordinal) ? status : $"It retries {status.TrimEnd('.')}.";
 
-    /// <summary>The exception, or a stand-in if a logger would print a message of it unescaped.</summary>
+    /// <summary>The exception to log, or a substitute if one of its messages needs escaping.</summary>
     public static Exception ForLog(Exception error)
     {
         for (var next = error; next is not null; next = next.InnerException)

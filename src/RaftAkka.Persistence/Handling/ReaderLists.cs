@@ -20,9 +20,9 @@ internal sealed class ReaderLists(CatalogContent catalog, DeclaredReader reader,
     public long Revision => catalog.Revision;
 
     /// <summary>
-    /// Whether any release handles a class. A release without event types handles all classes. But it only
-    /// counts if it came after this release, or if this release has no event types either. Otherwise the
-    /// first release to list event types would wait at every other class.
+    /// Whether any release handles a class. A release that lists no event types handles all classes, but it
+    /// only counts if it came after this release, or if this release lists none either. Otherwise the first
+    /// release to list event types would wait at every event of an unlisted class.
     /// </summary>
     /// <param name="stored">The stored name of the class.</param>
     /// <param name="id">The event's persistence id.</param>

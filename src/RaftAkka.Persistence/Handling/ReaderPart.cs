@@ -39,7 +39,7 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
 
     public async Task<Comparison> CompareAsync(CatalogContent catalog, CancellationToken token)
     {
-        // The reader's own start reports its mistakes.
+        // Skip invalid options, which the reader reports itself when it starts.
         if (EventTypeFilter.Mistakes(reader.EventTypes).Concat(reader.Ids?.Mistakes() ?? []).Any()
             || (reader.EventTypes is [] && !IsProjection))
             return new Comparison([], []);
@@ -48,8 +48,8 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
         var ran = lists.ConvertAll(entry => entry.As<ReaderEntry>());
         var same = lists.Find(entry => entry.Name == EntryName)?.As<ReaderEntry>();
 
-        // If the same list has run before, this is a restart or a rollback. It must then only convert at
-        // least the same classes as before.
+        // If the same list has run before, this is a restart or a rollback. The release then only needs to
+        // convert the classes that it converted before.
         var taken = same?.Converted ?? ran.SelectMany(one => one.Listed.Concat(one.Converted));
         var conflicts = new List<Conflict>();
         var converted = catalog.StoredClasses().Except(Listed).Where(IsOfEventType).ToList();
@@ -71,8 +71,9 @@ internal sealed class ReaderPart(DeclaredReader reader, JournalClient journal, P
         return new Comparison(conflicts, ChangeFor(own, lists, catalog));
     }
 
-    // Puts the entry again in two cases. This release lists a dropped class. Or it handles all types or more
-    // ids, and must come after the narrower releases, so that their workers wait for it.
+    // An existing entry is rewritten, which gives it a newer revision, if this release lists a dropped class.
+    // It is also rewritten if this release handles all types or more ids: it must then come after the
+    // narrower releases, so that their workers wait for it.
     private CatalogEntry[] ChangeFor(ReaderEntry own, List<CatalogEntry> lists, CatalogContent catalog)
     {
         if (lists.Find(one => one.Name == EntryName) is not { } entry)

@@ -9,8 +9,8 @@ using RaftAkka.Persistence.Queries;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// Refuses what looks like a renamed projection: a new one with the same handler as one that the journal
-/// still has and this release lacks. It would start at the first event, and repeat all effects.
+/// Refuses what looks like a renamed projection: a new projection with the same handler as one that is still
+/// in the journal but not in this release. It would start at the first event, and repeat all effects.
 /// </summary>
 internal sealed class RenameCheck(DeclaredReader reader, JournalClient journal, ActorSystem system)
     : ICatalogPart
@@ -19,7 +19,7 @@ internal sealed class RenameCheck(DeclaredReader reader, JournalClient journal, 
 
     public async Task<Comparison> CompareAsync(CatalogContent catalog, CancellationToken token)
     {
-        // The projection's own start reports an invalid name.
+        // Skip an invalid name, which the projection reports itself when it starts.
         if (reader.Handler is not { } handler
             || !ProjectionRecord.IsName(Encoding.UTF8.GetBytes(reader.Name ?? "")))
             return new Comparison([], []);

@@ -11,14 +11,14 @@ using RaftAkka.Typed;
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>
-/// The life of one handler with its scope and its token. All of the application's code runs here, in work
-/// items that the worker only watches: constructors, serializers, the handler, the token's callbacks and
-/// <c>Dispose</c>. So none of it can block the worker's thread.
+/// Manages the lifetime of one handler, its DI scope and its cancellation token. All application code runs
+/// here, in separate work items that the worker only observes: constructors, serializers, the handler, the
+/// token's callbacks and <c>Dispose</c>. So none of it can block the worker's thread.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and handlers outlast it.")]
 internal abstract class ScopedHandler(HandlerPlan plan, int worker)
 {
-    // So long the worker waits for a canceled handler and its scope, before it continues without them.
+    // How long the worker waits for a canceled handler and its scope before it continues without them.
     private static readonly TimeSpan GraceTime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -34,7 +34,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
     /// <summary>The end of the warning about a handler that has ignored its token.</summary>
     protected abstract string AbandonedText { get; }
 
-    /// <summary>Handles a batch, which takes all results and failures. One batch runs at a time.</summary>
+    /// <summary>Handles a batch, which collects all results and failures. One batch runs at a time.</summary>
     public Task RunAsync(ProjectionBatch batch)
     {
         _batch = batch;
@@ -43,7 +43,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
     }
 
     /// <summary>Closes the batch and cancels the token. Safe to repeat, from any thread.</summary>
-    /// <returns>Ends when the handler has ended, and its scope is disposed.</returns>
+    /// <returns>Completes when the handler has finished and its scope is disposed.</returns>
     public Task Cancel()
     {
         lock (_lock)
@@ -74,7 +74,8 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
             plan.Subject(worker), isStopping ? "stops, and waits for" : "continues without",
             _canceledAt is { } stuck ? $" of {stuck}" : "", GraceTime.TotalSeconds, AbandonedText);
 
-        // Sharding waits for a worker that moves, so that it does not overlap itself.
+        // When stopping, wait for the handler. Sharding waits for a moving worker to stop, so the handler
+        // cannot overlap with the worker's next incarnation.
         if (isStopping) await disposed.ConfigureAwait(false);
     }
 
@@ -85,10 +86,12 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
     /// <returns>What the worker has to store for the event; null if there is nothing.</returns>
     protected abstract Task<HandledEvent?> HandleAsync(PendingEvent pending, CancellationToken token);
 
-    /// <summary>Keeps a handler that still runs from storing anything.</summary>
+    /// <summary>Prevents a handler that is still running from storing anything.</summary>
     protected abstract void OnAbandoned();
 
-    /// <summary>What the adapters make of a stored event. An event of no named type may have none.</summary>
+    /// <summary>
+    /// The events that the adapters produce from a stored event; may be empty for an unlisted type.
+    /// </summary>
     protected IEnumerable<EventEnvelope> PartsOf(PendingEvent pending)
     {
         if (Decode(pending) is not var (stored, parts)) yield break;
@@ -117,7 +120,7 @@ internal abstract class ScopedHandler(HandlerPlan plan, int worker)
         plan.Handlers.Enter();
         try
         {
-            // That also leaves the client's thread, which completes other calls next.
+            // This also frees the client's thread, which has other calls to complete.
             await plan.LeaveThread();
             if (!_isCreated && batch.TryBeginCreating())
             {

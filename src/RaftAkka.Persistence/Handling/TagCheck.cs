@@ -22,7 +22,7 @@ internal sealed class TagCheck(DeclaredReader reader, JournalClient journal, Act
         var name = Encoding.UTF8.GetBytes(reader.Name ?? "");
         var tag = Encoding.UTF8.GetBytes(reader.RequiredTag ?? "");
 
-        // The reader's own start reports its mistakes.
+        // Skip an invalid name or tag, which the reader reports itself when it starts.
         if (tag.Length is 0 or > JournalLimits.TagBytesMax || !ProjectionRecord.IsName(name)
             || UnusedAdapters.HasBound(system, reader.Journal)
             || await HasRunAsync(name, tag, token).ConfigureAwait(false)

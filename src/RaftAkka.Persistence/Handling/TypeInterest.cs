@@ -1,7 +1,7 @@
 namespace RaftAkka.Persistence.Handling;
 
 /// <summary>What the stored name of an event's class says about whether a handler gets the event.</summary>
-/// <remarks>Instances of 0.8.0 get these names as answers, so they never change.</remarks>
+/// <remarks>Do not rename the members: their names are sent in replies to 0.8.0 instances.</remarks>
 internal enum TypeInterest
 {
     /// <summary>The process lacks the class, or its handler has no use for it.</summary>

@@ -6,8 +6,9 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Json;
 
 /// <summary>
-/// Compares a value with what Akka's JSON has read from its bytes. Only members that this serializer is meant
-/// to store are compared. Private caches, ignored members and the identity of static instances are not.
+/// Compares a value with its copy after a round trip through Akka's JSON. Only members that this serializer
+/// is meant to store are compared. Private caches, ignored members and the identity of static instances are
+/// not.
 /// </summary>
 internal static class JsonChanges
 {
@@ -39,7 +40,7 @@ internal static class JsonChanges
         }
     }
 
-    // A converter or ISerializable decides by itself what belongs to a value.
+    // A member is not compared if a converter or ISerializable controls what is stored.
     private static bool IsLeftOut(NewtonSoftJsonSerializer json, Slot member)
     {
         if (member.IsCache || member.Field?.DeclaringType is not { } owner) return true;

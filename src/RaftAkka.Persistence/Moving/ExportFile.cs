@@ -7,29 +7,30 @@ using RaftAkka.Platform;
 namespace RaftAkka.Persistence.Moving;
 
 /// <summary>
-/// An export: JSON lines between a header and a hash. It gets its name once it is whole, and only its owner
-/// can read it.
+/// An export file: JSON lines between a header and a hash. It is renamed to its final name once it is
+/// complete, and only its owner can read it.
 /// </summary>
 /// <remarks>
-/// The events come first, with rising offsets. A gap has the offsets that a restore or recovery has lost. The
-/// last offset and each id's highest sequence number have lines of their own, because their events may be
-/// deleted. The state of projections and views is written as it is stored.
+/// The events come first, in offset order. A gap record holds the offsets that a restore or forced recovery
+/// has lost. The last offset and each id's highest sequence number have their own lines, because their events
+/// may have been deleted. The state of projections and views is written as it is stored.
 /// </remarks>
 internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 {
     private const string Kind = "raftakka-journal";
     private const int FirstVersion = 1;
 
-    // Releases up to 0.5.0 cannot read it, so only an export with command ids has it.
+    // Used only for an export with command ids, because releases up to 0.5.0 cannot read it.
     private const int VersionWithIds = 2;
 
-    // Likewise for releases up to 0.6.0, and the keys of aggregates.
+    // Used only for an export with aggregates' keys, because releases up to 0.6.0 cannot read it.
     private const int VersionWithAggregates = 3;
 
-    // Likewise for releases up to 0.7.0, and headers.
+    // Used only for an export with headers, because releases up to 0.7.0 cannot read it.
     private const int VersionWithHeaders = 4;
 
-    // Likewise for releases up to 0.8.0, and the catalog.
+    // Used only for an export with feature level 7 data, such as the catalog, because releases up to 0.8.0
+    // cannot read it.
     private const int VersionWithCatalog = 5;
 
     private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
@@ -38,7 +39,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     private int _version = FirstVersion;
     private bool _isWritten;
 
-    /// <exception cref="InvalidDataException">The file is no whole export.</exception>
+    /// <exception cref="InvalidDataException">The file is not a complete export.</exception>
     public static IEnumerable<RawRecord> Read(string path)
     {
         using var file = File.OpenRead(path);
@@ -103,7 +104,7 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     public IEnumerable<RawRecord> Read() => _isWritten ? Read(_partial) : [];
 
-    // A copy shows all records here before it writes the first.
+    // JournalCopy passes all records here before it writes any, so the version is final by then.
     public RawRecord Admit(RawRecord record)
     {
         _version = Math.Max(_version, VersionFor(record));
@@ -142,7 +143,8 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
         _ => FirstVersion,
     };
 
-    // Through .NET, so that callers get its exceptions, and the folder need not be readable.
+    // Creates the file through .NET, so that callers get .NET's exceptions, and the folder need not be
+    // readable.
     private static FileStream CreatePrivate(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
@@ -152,14 +154,15 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             return new FileStream(path, options);
         }
 
-        // Opening the file with this flag restricts it to its owner.
+        // On Windows, reopening the file with OpenFlags.Create restricts it to its owner.
         File.Open(path, options).Dispose();
         using var directory = DirectoryHandle.Open(Path.GetDirectoryName(Path.GetFullPath(path))!);
         directory.OpenFile("create", Path.GetFileName(path), OpenFlags.Write | OpenFlags.Create).Dispose();
         return File.OpenWrite(path);
     }
 
-    // The hash that sha256sum gives. It also covers carriage returns and a byte order mark.
+    // Hashes the raw bytes before the closing record, as sha256sum would, including carriage returns and a
+    // byte order mark.
     private static RawEnd? EndOfBytesBefore(JsonElement closing, string path)
     {
         using var file = File.OpenRead(path);

@@ -1,8 +1,8 @@
 namespace RaftAkka.Persistence.Moving;
 
 /// <summary>
-/// What can change for an application although its copy is exact. The importing program need not have that
-/// application's settings or adapters, so it cannot tell whether they are affected.
+/// Warnings about behaviour that can change for an application even after an exact import. The importing
+/// program may lack that application's settings and adapters, so it cannot tell which warnings apply.
 /// </summary>
 internal static class ImportAdvice
 {

@@ -7,7 +7,7 @@ namespace RaftAkka.Persistence.Moving;
 /// <summary>The destination of a <see cref="JournalCopy"/>.</summary>
 internal interface IRawTarget
 {
-    /// <summary>What it holds, with the events first and in the order of their offsets.</summary>
+    /// <summary>The target's current records, with the events first, in offset order.</summary>
     IEnumerable<RawRecord> Read();
 
     /// <summary>The record as <see cref="Read"/> will return it. Throws if it cannot be kept.</summary>
@@ -73,7 +73,8 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
         + "use either, and run the copy again. If it stops at the same record, check that a file has no "
         + "contradiction there, and that a table can hold it.");
 
-    // A counter of the target may be behind the source's. All other records must be equal.
+    // Splits a record for comparison. A counter in the target may lag behind the source's; all other records
+    // must have equal hashes.
     private static (long Counter, Guid Hash) Summarize(RawRecord record) => record switch
     {
         RawId id => (id.HighestSequenceNr, default),
@@ -129,7 +130,7 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
 
     private IEnumerable<RawRecord> Admitted()
     {
-        // Each id's events demand a highest number, which its record must then bring.
+        // Tracks the sequence numbers of each id's events. A later RawId record must cover the highest one.
         var demands = new Dictionary<string, List<(long After, long To)>>(StringComparer.Ordinal);
         var others = new HashSet<string>(StringComparer.Ordinal);
         (var offset, var resumed, var lastOffset, _ids) = (0L, 0L, -1L, 0);
@@ -175,7 +176,8 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                 + "an erase was interrupted, finish it with 'raftakka-journal purge'; else correct it.");
     }
 
-    // An id has the ranges of its unused numbers, because its events may come in any order.
+    // Marks the event's sequence number as used; false if it already was. Each id keeps the ranges of its
+    // unused numbers, because its events may come in any order.
     private static bool TryTake(Dictionary<string, List<(long After, long To)>> ids, RawEvent next)
     {
         var free = ids.GetValueOrDefault(next.PersistenceId) ?? [(0, long.MaxValue)];

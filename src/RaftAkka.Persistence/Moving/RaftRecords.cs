@@ -13,15 +13,15 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Moving;
 
-/// <summary>The raw records of one of our journals.</summary>
+/// <summary>Reads and writes the raw records of a RaftAkka journal.</summary>
 internal sealed class RaftRecords(JournalClient client) : IRawTarget
 {
     private const int BatchBytes = 256 * 1024;
     private const int CallsAtOnce = 16;
 
     // Every instance changes the catalog when it starts, including the one that copies, and that must not
-    // fail a copy. So the source's catalog is read only once, and of the target's only the entries that this
-    // copy wrote are compared.
+    // fail a copy. So the source's catalog is read only once, and the target's comparison covers only the
+    // entries that this copy wrote.
     private readonly List<RawCatalogEntry> _importedCatalog = [];
     private IEnumerable<RawCatalogEntry>? _exportedCatalog;
 
@@ -95,7 +95,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     public void Write(IEnumerable<RawRecord> records)
     {
-        // A copy has admitted all records by now, so older servers refuse it before they store any.
+        // Admit has seen all records by now. Adopt the features first, so that older servers reject the
+        // import before they store anything.
         if (_getsHeaders) Execute(new AdoptHeaders());
         if (_getsCatalog) Execute(new AdoptCatalog());
 
@@ -174,7 +175,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
 
-    // An item of the command that imports the record, or the bytes of a snapshot.
+    // Returns the record as an item of its import command; for a snapshot, its stored bytes.
     private static byte[] Encode(RawRecord record)
     {
         if (record is RawReminder reminder) return reminder.ToEdit();
@@ -250,7 +251,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             throw new InvalidDataException("Another import into the target has ended. Run only one.");
     }
 
-    // Both lists rise by offset, so a copy never holds more than a page of ids.
+    // Merges two lists that are both sorted by offset, so only one page of command ids is in memory at a
+    // time.
     private IEnumerable<RawEvent> EventsWithCommandIds(bool isImport)
     {
         using var commandIds = CommandIds().GetEnumerator();
@@ -292,7 +294,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         return client.QueryAsync<Page>(isImport ? new ReadImported(read) : read, default);
     }
 
-    // Ends where the journal ended at the first page, so that a busy writer cannot keep it running.
+    // Stops at the head that the first page reported, so that a busy writer cannot prolong the read forever.
     private IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> Items(bool isImport, Source source)
     {
         for (var (after, to) = (0L, long.MaxValue); after < to;)

@@ -5,7 +5,9 @@ using RaftAkka.Persistence.State;
 
 namespace RaftAkka.Persistence.Moving;
 
-/// <summary>What remains of an erased id, under a hash of that id: see <see cref="EraseMark"/>.</summary>
+/// <summary>
+/// The marker that remains of an erased id, keyed by the id's hash: see <see cref="EraseMark"/>.
+/// </summary>
 internal sealed record RawErase(byte[] IdHash, long Offset, long Erases, long Revision, long SequenceNr)
     : RawRecord
 {

@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Moving;
 
-/// <summary>The hash of an erased id and one of its callers' keys.</summary>
+/// <summary>A hash of an erased id combined with one of its idempotency keys.</summary>
 internal sealed record RawErasedKey(string Hash, bool WasRefused, TimeSpan ExpiresIn);
 
 /// <summary>Some of the <see cref="ErasedKeys"/>.</summary>

@@ -49,7 +49,7 @@ internal sealed record RawEvent(
     [property: JsonConverter(typeof(UtcTimeConverter))] DateTime Timestamp, string Writer, string[] Tags,
     string AdapterManifest, int SerializerId, string Manifest, byte[] Payload) : RawRecord
 {
-    /// <summary>The id of the command whose last event this is. Only a copy reads it.</summary>
+    /// <summary>The command id, if this is a command's last event. Only export and import use it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CommandId { get; init; }
 
@@ -86,7 +86,7 @@ internal sealed record RawEvent(
     }
 }
 
-/// <summary>A snapshot. Its timestamp may lack a zone, as those of SQL tables do.</summary>
+/// <summary>A snapshot. Its timestamp may lack a time zone, as timestamps in SQL tables do.</summary>
 internal sealed record RawSnapshot(
     string PersistenceId, long SequenceNr,
     [property: JsonConverter(typeof(SnapshotTimeConverter))] DateTime Timestamp, int SerializerId,
@@ -115,7 +115,7 @@ internal sealed record RawId(string PersistenceId, long HighestSequenceNr) : Raw
     public override string ToString() => $"the highest sequence number of \"{PersistenceId}\"";
 }
 
-/// <summary>The highest offset that the journal has given out. Its event may be deleted.</summary>
+/// <summary>The highest offset that the journal has assigned. Its event may have been deleted.</summary>
 internal sealed record RawLastOffset(long Offset) : RawRecord
 {
     public override string ToString() => "the last offset";
@@ -127,7 +127,7 @@ internal sealed record RawGap(long Survived, long Resumed) : RawRecord
     public override string ToString() => $"the gap after offset {Survived}";
 }
 
-/// <summary>A key and its value in the state of the projections, as they are stored.</summary>
+/// <summary>A raw key-value pair of the projections' stored state.</summary>
 internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
 {
     public override bool NeedsCatalog() => Copying.ProjectionPairs.NeedsCatalog(Key);
@@ -135,7 +135,7 @@ internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
     public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
 }
 
-/// <summary>A key and its value in the state of the views.</summary>
+/// <summary>A raw key-value pair of the views' stored state.</summary>
 internal sealed record RawView(byte[] Key, byte[] Value) : RawRecord
 {
     public override string ToString() => $"the views' record {Convert.ToBase64String(Key)}";

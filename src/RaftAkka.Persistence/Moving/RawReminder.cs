@@ -6,7 +6,10 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Moving;
 
-/// <summary>A reminder: see <see cref="StoredReminder"/>. JSON's numbers cannot hold its token.</summary>
+/// <summary>
+/// A reminder: see <see cref="StoredReminder"/>. The token is a string, because a JSON number cannot hold it
+/// exactly.
+/// </summary>
 internal sealed record RawReminder(
     string Recipient, string Key, string Token,
     [property: JsonConverter(typeof(UtcTimeConverter))] DateTime Due, TimeSpan? Interval, int Attempts,
@@ -18,7 +21,7 @@ internal sealed record RawReminder(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EventHeaders? Headers { get; init => field = value is { Count: > 0 } ? value : null; }
 
-    /// <summary>Null unless it fails, is parked, or was parked for an erase.</summary>
+    /// <summary>Null unless the message is failing, is parked, or was parked for an erasure.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RawStatus? Status { get; init; }
 
@@ -28,7 +31,8 @@ internal sealed record RawReminder(
 
     public static RawReminder Of(StoredReminder stored)
     {
-        // A copy has no lanes, so a paced message queues again.
+        // Delivery lanes are not copied, so a message that waits in one is reset to its due time and queues
+        // again.
         var next = stored.Status?.Step == LaneStep.Waiting ? stored.Due : stored.Next;
         var message = new Unpacker(MessageHeaders.Split(stored.Message, out var headers));
         return new(
@@ -71,7 +75,7 @@ internal sealed record RawReminder(
             + "Correct it.");
     }
 
-    // A copy tells records apart by this text, so the quotes in names are escaped.
+    // JournalCopy uses this text as the record's key, so quotes in names are escaped to keep it unique.
     public override string ToString() => MessageKeys.IsMessage(Key)
         ? $"the message \"{Escaped(Key)}\" to \"{Escaped(Recipient)}\""
         : $"the reminder \"{Escaped(Key)}\" of \"{Escaped(Recipient)}\"";
@@ -108,7 +112,7 @@ internal sealed record RawStatus(
 /// <summary>The paused deliveries: see <see cref="Pauses"/>.</summary>
 internal sealed record RawPauses(bool All, string[] Classes, string[] Projections) : RawRecord
 {
-    /// <summary>The name of the <see cref="PauseCause"/>; null for an operator.</summary>
+    /// <summary>The name of the <see cref="PauseCause"/>; null if an operator paused them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause { get; init; }
 

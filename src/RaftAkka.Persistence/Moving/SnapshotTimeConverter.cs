@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace RaftAkka.Persistence.Moving;
 
 /// <summary>
-/// A snapshot's time in a line of an export. One with a zone becomes UTC, so that the zone of the importing
-/// machine does not matter. One without a zone stays as it is.
+/// Converts a snapshot's timestamp in an export. A timestamp with a time zone becomes UTC, so that the
+/// importing machine's zone does not matter. A timestamp without one stays as it is.
 /// </summary>
 internal sealed class SnapshotTimeConverter : JsonConverter<DateTime>
 {
@@ -15,7 +15,7 @@ internal sealed class SnapshotTimeConverter : JsonConverter<DateTime>
             ? time
             : reader.GetDateTimeOffset().UtcDateTime;
 
-    // A copy compares the lines of its source and its target.
+    // Write local times as UTC too, because JournalCopy compares the JSON of the source and the target.
     public override void Write(Utf8JsonWriter writer, DateTime value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.Kind == DateTimeKind.Local ? value.ToUniversalTime() : value);
 }

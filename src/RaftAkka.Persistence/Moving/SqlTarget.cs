@@ -14,7 +14,8 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
 
     public bool DropsProjections { get; init; }
 
-    // Not the counter: emptied tables may have given out the offsets that now come back.
+    // Ignores the database's identity counter: emptied tables may already have assigned the offsets to be
+    // copied.
     public IEnumerable<RawRecord> Read() => _tables.Events(() => 0).Concat(SqlRecords.Snapshots(snapshots));
 
     public RawRecord? Admit(RawRecord record)
@@ -80,7 +81,8 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
         snapshots.Begin();
         journal.Run(journal.For("select 0", "select 0", "set identity_insert [journal] on", "select 0"));
 
-        // That plugin keeps a highest number in a deleted row. Below 0, such rows use up no offset.
+        // Akka.Persistence.Sql keeps an id's highest sequence number in a row marked as deleted. Such rows
+        // get negative orderings here, so that they use up no offset.
         var below = Math.Min(0, journal.Run("select min([journal.ordering]) from [journal]") ?? 0);
         foreach (var record in records)
             if (record is RawEvent stored) Insert(stored, isDeleted: false);
@@ -93,7 +95,8 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
 
     public void Commit()
     {
-        // The other databases raise their counter when a row brings its own number.
+        // Only PostgreSQL needs its sequence set; the other databases raise theirs when a row has an explicit
+        // id.
         var last = _tables.LastRow();
         if (journal.For(false, true, false, false) && last > (_tables.ReadCounter() ?? 0))
             journal.Run(

@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace RaftAkka.Persistence.Moving;
 
-/// <summary>A time in a line of an export that the journal keeps in UTC. It may have any offset.</summary>
+/// <summary>
+/// Converts an exported timestamp that the journal stores in UTC. The input may have any UTC offset.
+/// </summary>
 internal sealed class UtcTimeConverter : JsonConverter<DateTime>
 {
     public override DateTime Read(

@@ -14,8 +14,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Persistence.Purging;
 
 /// <summary>
-/// Purges the journal while this server is the leader, and adds an overdue purge to that server's health. The
-/// leader does this because every deployment has exactly one, and it needs no application's permissions.
+/// Purges the journal while this server is the leader, and reports an overdue purge in the server's health.
+/// The leader does this because every deployment has exactly one, and it needs no application permissions.
 /// </summary>
 internal sealed class AutomaticPurge
 {
@@ -76,7 +76,8 @@ internal sealed class AutomaticPurge
         }
     }
 
-    // Returns false when it is time for another purge, which covers the later erases too.
+    // Retries until the purge succeeds. Returns false when a new purge is due, which also covers later
+    // erasures.
     private static async Task<bool> PurgeAsync(
         HostedGroup server, LocalGroup group, PurgeSchedule schedule, CancellationToken token)
     {

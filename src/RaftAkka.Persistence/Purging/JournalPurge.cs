@@ -24,14 +24,14 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         + "ids for it. With an embedded journal, the running application can call "
         + "RaftPersistence.PurgeAsync.";
 
-    // How long a server may be silent, or apply no entry.
+    // How long a server may go without responding, or without applying an entry.
     private readonly TimeSpan _timeout = ((IOrderingClient)raft).Timeout;
 
     private Start? _start;
     private Pass? _last;
 
     /// <summary>
-    /// How long to wait for views, for projections and for messages, each; null for the client's timeout.
+    /// How long to wait for each of views, projections and messages; null for the client's timeout.
     /// </summary>
     public TimeSpan? Patience { get; init; }
 
@@ -50,7 +50,8 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         var patience = Patience ?? _timeout;
         var views = await journal.PurgeViewsAsync(patience, token, removed, requested).ConfigureAwait(false);
 
-        // A projection may send a message when it passes an erased event, so messages come after it.
+        // Check messages after projections, because a projection may send one while it handles an erased
+        // event.
         var projections = await ProjectionHolders.ExplainAsync(journal, _start.LastOffset, patience, token)
             .ConfigureAwait(false);
         List<string> messages = _start.Erases is { Revision: > 0 }
@@ -99,7 +100,8 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
             haveAnswered &= hasAnswered;
         }
 
-        // A purged server may since have got the files of one that was not. It is quick if none has.
+        // Check all servers again: a purged server may since have received files from an unpurged one. This
+        // pass is quick if none has.
         if (problems.Count == 0)
             foreach (var member in leader.View.Members)
             {
@@ -110,7 +112,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         problems.AddRange(leader.View.Withheld.Select(
             member => $"{member.Server}: {leader.Server} withholds its address; see its status."));
 
-        // A new member may have got the log before it was purged.
+        // A member that joined meanwhile may have received the log before it was purged.
         problems.AddRange((await FindLeaderAsync(token).ConfigureAwait(false)).View.Roster
             .ExceptBy(leader.View.Roster.Select(member => member.Server), member => member.Server)
             .Select(member => $"{member.Server}: it has joined during the purge."));
@@ -128,7 +130,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private async Task<(string? Problem, bool HasAnswered)> PurgeAsync(
         MemberAddress member, LogIndex through, CancellationToken token)
     {
-        // A connection that fails spares the wait for the timeout.
+        // Probe the server first: a failed connection is reported at once, without waiting for the timeout.
         MemberStatus? Of(ClusterStatus all) => all.Servers.FirstOrDefault(one => one.Server == member.Server);
         var probe = new StatusCall(_timeout)
         {
@@ -157,13 +159,13 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
             if (TimeProvider.System.GetElapsedTime(since) > _timeout)
                 return ($"it has applied no entry for {Units.Duration(_timeout)}", true);
 
-            // Each checkpoint needs a new entry.
+            // Append a log entry, because a server needs a new entry for each checkpoint.
             await journal.FinishErasesAsync([], token).ConfigureAwait(false);
             await Task.Delay(pause, token).ConfigureAwait(false);
         }
     }
 
-    /// <summary>What the purge covers. The erases are null for servers of 0.8.0.</summary>
+    /// <summary>What the purge covers. <c>Erases</c> is null if the servers run 0.8.0.</summary>
     private sealed record Start(long Time, Unpurged? Erases, long LastOffset);
 
     /// <summary>
@@ -171,8 +173,8 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     /// </summary>
     private sealed record Pass(LogIndex Through, bool HasViews, bool HasMessages, int Projections)
     {
-        // A later entry makes every server rewrite its state again, which is only worthwhile once a holder is
-        // gone.
+        // Advance Through only when a holder of erased data is gone, because a later index makes every server
+        // rewrite its state again.
         public Pass Next(Pass now) =>
             (HasViews && !now.HasViews) || (HasMessages && !now.HasMessages) || now.Projections < Projections
                 ? now

@@ -16,7 +16,7 @@ internal static class MessageHolders
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <param name="journal">A journal with feature level 7.</param>
-    /// <param name="patience">How long to wait for the messages that are under way.</param>
+    /// <param name="patience">How long to wait for messages that are still being delivered.</param>
     /// <param name="token">Ends the wait.</param>
     /// <returns>
     /// A line for each of the first messages that remain, with the commands that resolve it.

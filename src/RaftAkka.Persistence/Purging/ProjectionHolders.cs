@@ -15,7 +15,7 @@ internal static class ProjectionHolders
 
     /// <param name="journal">The journal.</param>
     /// <param name="through">The last offset that the purge covers.</param>
-    /// <param name="patience">How long the projections may all make no progress.</param>
+    /// <param name="patience">How long to wait while no projection makes progress.</param>
     /// <param name="token">Ends the wait.</param>
     /// <returns>A line for each projection that lags behind, with the commands that resolve it.</returns>
     public static async Task<List<string>> ExplainAsync(

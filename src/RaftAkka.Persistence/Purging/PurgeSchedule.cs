@@ -17,15 +17,18 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
     private Unpurged? _purged;
     private long? _knownSince;
 
-    /// <summary>A new leader also waits this long, so that a purge does not slow a failover.</summary>
+    /// <summary>
+    /// How often the leader checks whether a purge is due. A new leader also waits this long first, so that a
+    /// purge does not slow a failover.
+    /// </summary>
     public TimeSpan LookInterval { get; } = Share(within, 20, TimeSpan.FromMinutes(1));
 
     public TimeSpan RetryInterval { get; } = Share(within, 20, TimeSpan.FromHours(1));
 
-    /// <summary>How long a purge waits for views and messages before it turns to the servers.</summary>
+    /// <summary>How long a purge waits for views and messages before it moves on to the servers.</summary>
     public TimeSpan Patience { get; } = Share(within, 4, TimeSpan.FromMinutes(10));
 
-    /// <summary>False once the erases since the last purge's start need a purge of their own.</summary>
+    /// <summary>False once the last purge started so long ago that later erasures need a new purge.</summary>
     public bool MayRetry
     {
         get
@@ -43,7 +46,7 @@ internal sealed class PurgeSchedule(TimeSpan within, TimeProvider clock)
             var isOld = waiting.Revision == 0 && _purged is null;
             var wait = isOld ? Share(within, 2, TimeSpan.FromHours(1)) : within / 2;
 
-            // A leader whose clock was far ahead must not delay the purge by that much.
+            // Use the absolute age, so that a former leader whose clock was far ahead cannot delay the purge.
             if (AgeOf(waiting) is not { } age || age.Duration() < wait || MayRetry) return false;
 
             _began = clock.GetTimestamp();

@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Queries;
 
-/// <summary>Drops a class from the lists of a projection.</summary>
+/// <summary>Drops an event class from the catalog's lists of the classes that a projection handles.</summary>
 internal static class ClassDrop
 {
     /// <exception cref="ArgumentException">No release lists the class, or all do.</exception>
@@ -24,7 +24,7 @@ internal static class ClassDrop
         var disputed = lists.SelectMany(list => list.Classes).Distinct().Order(StringComparer.Ordinal)
             .Where(one => !lists.TrueForAll(list => list.Classes.Contains(one))).ToList();
 
-        // A release without event types lists no names, so only a waiting worker can confirm one.
+        // A release without event types lists no names, so also accept a name that a waiting worker reports.
         if (!disputed.Contains(stored)
             && !status.Failures.Any(text => text.Contains($"\"{stored}\"", StringComparison.Ordinal)))
             throw new ArgumentException(

@@ -13,7 +13,7 @@ internal static class DeliveryFindings
 {
     private const string Waits = "Commands still run, and new messages wait in the journal.";
 
-    /// <summary>Each finding has its command in its text.</summary>
+    /// <summary>All findings, each with the command that resolves it embedded in its text.</summary>
     public static IEnumerable<Finding> Of(Deliveries deliveries) =>
     [
         .. OfPauses(deliveries, (finding, line, effect) =>
@@ -22,7 +22,7 @@ internal static class DeliveryFindings
             .Select(same => OfParked(same.Key, same.Sum(one => one.Parked))),
     ];
 
-    /// <summary>Only the pauses, each with a command that the page shows in a box.</summary>
+    /// <summary>Only the pauses, each with a separate command that the live page shows in a box.</summary>
     public static IEnumerable<Finding> OfPauses(Deliveries deliveries) => OfPauses(
         deliveries, (finding, line, effect) => finding with { Commands = [new($"This {effect}", line)] });
 
@@ -32,7 +32,7 @@ internal static class DeliveryFindings
             ? text
             : null;
 
-    /// <summary>The class of a queue; empty for a named actor.</summary>
+    /// <summary>The shard region that a queue belongs to; empty for a named actor's queue.</summary>
     public static string RegionOf(string queue) => queue.EndsWith('/') ? queue[..^1] : "";
 
     private static IEnumerable<Finding> OfPauses(

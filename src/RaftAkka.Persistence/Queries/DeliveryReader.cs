@@ -5,16 +5,16 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Queries;
 
-/// <summary>Reads the pauses and the counts of messages, for those that ask often. Thread-safe.</summary>
+/// <summary>Reads the pauses and the message counts, for callers that poll often. Thread-safe.</summary>
 /// <param name="journal">The journal.</param>
-/// <param name="clock">Times the refusals of servers.</param>
+/// <param name="clock">Measures how long ago the servers rejected a query.</param>
 /// <param name="ownQueues">The queues that a role which is limited to some names may read.</param>
 internal sealed class DeliveryReader(JournalClient journal, TimeProvider clock, Func<string[]> ownQueues)
 {
     public static readonly Deliveries Nothing = new(Pauses.None, []);
 
-    // Servers log what they refuse, so a refused query is not repeated for some time. A server of 0.8.0 does
-    // not know the query, and may be upgraded soon.
+    // Servers log each rejection, so a rejected query is not repeated for a while. The wait is shorter if a
+    // 0.8.0 server does not know the query, because that server may be upgraded soon.
     private static readonly TimeSpan RoleMemory = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan ReleaseMemory = TimeSpan.FromMinutes(1);
 
@@ -45,7 +45,7 @@ internal sealed class DeliveryReader(JournalClient journal, TimeProvider clock, 
             [.. own.SelectMany(one => one.Queues).DistinctBy(counts => counts.Queue)]);
     }
 
-    /// <summary>Reads one page of a queue's failing and parked messages, and keeps the first.</summary>
+    /// <summary>Reads one page of a queue's failing and parked messages, and returns the first few.</summary>
     public async Task<IEnumerable<StoredReminder>> FindTroubledAsync(
         string queue, int countMax, CancellationToken token)
     {

@@ -22,7 +22,9 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     /// </summary>
     public long? LastOffset { get; init; } = 0;
 
-    /// <summary>The offset before the last events, and the journal's end at that time.</summary>
+    /// <summary>
+    /// Returns the offset just before the last <c>count</c> events, and the journal's current head.
+    /// </summary>
     public async Task<(long After, long Head)> RewindAsync(long count, CancellationToken token)
     {
         var end = await AskAsync(() => client.ReadAsync(source, name, 0, 0, token)).ConfigureAwait(false);
@@ -41,8 +43,8 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     public async IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadAsync(
         long after, long to, [EnumeratorCancellation] CancellationToken token)
     {
-        // Reads continue from the last item, so only the loss of what the consumer knows fails them. Where
-        // positions are no offsets, this offset stands for that.
+        // Reads continue from the last item, so they fail only if the journal has lost something that the
+        // consumer has seen. Where positions are not offsets, `known` is the offset used for that check.
         var known = LastOffset ?? 0;
         for (var isFirst = true; after < to || (isFirst && after == long.MaxValue); isFirst = false)
         {
@@ -62,7 +64,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
                 continue;
             }
 
-            // At the head, servers push events from memory. Polls of an id count in offsets, too.
+            // At the head, servers push events from memory. A poll uses offsets even for an id's events.
             for (var seen = source == Source.Id ? page.LastOffset : page.Reached; after < to;)
             {
                 if (await PollAsync(seen, token).ConfigureAwait(false) is not { } pushed) break;
@@ -95,7 +97,8 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         return true;
     });
 
-    // Null after a loss, which may have taken only events that the query has passed over.
+    // Returns null after data loss, instead of failing: the lost events may all be ones that the query
+    // skipped.
     private Task<Page?> PollAsync(long seen, CancellationToken token) => AskAsync<Page?>(async () =>
     {
         try
@@ -108,7 +111,9 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         }
     });
 
-    /// <summary>A live query outlasts every outage. Each try takes the client's whole timeout.</summary>
+    /// <summary>
+    /// For a live query, retries through any outage. Each attempt uses the client's full timeout.
+    /// </summary>
     public async Task<T> AskAsync<T>(Func<Task<T>> ask)
     {
         while (true)

@@ -21,14 +21,18 @@ internal static class JournalFindings
             .OfType<Finding>(),
     ];
 
-    /// <param name="cause">It names no content, because a survey's queries have none.</param>
+    /// <param name="cause">
+    /// Its message is safe to show, because a survey's queries contain no user data.
+    /// </param>
     public static Finding OfFailure(Exception cause) => new(
         "journal", "The journal has not told its problems",
         cause is OperationCanceledException
             ? "It has not answered in time."
             : MessageText.Line(cause.Message));
 
-    /// <summary>The queue of a named actor has that name, which is only for readers with a login.</summary>
+    /// <summary>
+    /// For a named actor's queue, the finding contains the actor's name, so show it only after a login.
+    /// </summary>
     public static Finding OfQueue(OverdueQueue queue, JournalSurvey survey)
     {
         var name = MessageText.Line(queue.Oldest[0].Queue);
@@ -68,7 +72,7 @@ internal static class JournalFindings
             + "'raftakka-journal views list' shows each instance, with its error.");
     }
 
-    /// <summary>A time in ticks, in the unit that a reader would choose.</summary>
+    /// <summary>Formats a duration in ticks, in the most readable unit.</summary>
     public static string Age(long ticks) => new TimeSpan(Math.Max(ticks, 0)) switch
     {
         { TotalMinutes: < 2 } time => $"{(long)time.TotalSeconds} s",
@@ -79,7 +83,7 @@ internal static class JournalFindings
 
     private static bool IsOfRegion(OverdueQueue queue) => queue.Oldest[0].Queue.EndsWith('/');
 
-    // An actor's name may contain a user's id.
+    // Merges all named actors into one finding without names, because a name may contain a user's id.
     private static IEnumerable<Finding> OfActors(List<OverdueQueue> queues, JournalSurvey survey)
     {
         if (queues.Select(queue => queue.Oldest[0]).MinBy(one => one.Due) is { } oldest)

@@ -3,7 +3,7 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Queries;
 
-/// <summary>The live page's tables of a journal. They have no id, key, exception or content.</summary>
+/// <summary>A journal's tables on the live page. They contain no id, key, exception or payload.</summary>
 /// <param name="Overdue">The number of overdue messages and reminders.</param>
 /// <param name="IsOverdueExact">False if there may be more.</param>
 /// <param name="Projections">All projections.</param>
@@ -13,7 +13,7 @@ internal sealed record JournalPanels(
     long Overdue, bool IsOverdueExact, IReadOnlyList<JournalPanels.Projection> Projections,
     IReadOnlyList<JournalPanels.View> Views, IReadOnlyList<string> Limits)
 {
-    // The journal keeps the reports of up to a thousand stopped copies for each view.
+    // Limits the table, because the journal keeps the reports of up to a thousand stopped copies per view.
     private const int CopiesMax = 50;
 
     /// <summary>The number of failing messages and reminders, on a page that lists them.</summary>

@@ -6,7 +6,9 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Queries;
 
-/// <summary>What a journal knows of its application's work. It has ids and the texts of exceptions.</summary>
+/// <summary>
+/// The status of a journal's messages, projections and views. It contains ids and exception texts.
+/// </summary>
 /// <param name="At">The time by the reader's clock.</param>
 /// <param name="Overdue">The overdue messages and reminders.</param>
 /// <param name="Projections">All projections.</param>
@@ -27,7 +29,7 @@ internal sealed record JournalSurvey(
     /// <summary>Some of the failing and parked messages.</summary>
     public IReadOnlyList<StoredReminder> Troubled { get; init; } = [];
 
-    /// <summary>Sentences about what the survey may have missed. None of them is a problem.</summary>
+    /// <summary>Notes on what the survey may have missed. They are informational, not problems.</summary>
     public IEnumerable<string> Limits()
     {
         if (Refused is not [])
@@ -43,10 +45,12 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
 {
     public const string Reminders = "reminders";
 
-    /// <summary>As for the health check of reminders, and as the default of <c>MaxLag</c>.</summary>
+    /// <summary>
+    /// The same threshold as in the reminders' health check and in the default of <c>MaxLag</c>.
+    /// </summary>
     public static readonly TimeSpan LatenessMax = TimeSpan.FromMinutes(1);
 
-    // A fail-over explains a second attempt.
+    // Report only from the third attempt on, because a failover can cause a second one.
     private const int AttemptsMin = 3;
     private const int TroubledQueuesMax = 5;
 
@@ -62,10 +66,14 @@ internal sealed class JournalSurveyor(JournalClient journal, TimeProvider clock)
     /// <summary>The queues that a role which is limited to some names may search.</summary>
     public Func<string[]> OwnQueues { get; init; } = () => [];
 
-    /// <summary>No next attempt of a reminder is further ahead; null if that is unknown.</summary>
+    /// <summary>
+    /// The maximum back-off, which bounds how far ahead a reminder's next attempt can be; null if unknown.
+    /// </summary>
     public TimeSpan? MaxBackoff { get; init; }
 
-    /// <summary>Whether a failure of <see cref="ReadAsync"/> is one of the journal or the network.</summary>
+    /// <summary>
+    /// Whether an exception from <see cref="ReadAsync"/> comes from the journal or the network.
+    /// </summary>
     public static bool IsFailure(Exception e) =>
         e is RaftClientException or OperationCanceledException or InvalidOperationException
             or InvalidDataException;

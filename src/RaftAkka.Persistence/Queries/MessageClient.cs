@@ -44,8 +44,8 @@ public sealed class MessageClient
     }
 
     /// <summary>
-    /// Delivers a message now, even if it is parked, and resets its failures to 0. It still waits behind its
-    /// sender's earlier messages, for the limit of its type, and for the end of a pause.
+    /// Delivers a message now, even if it is parked, and resets its failure count to 0. It still waits for
+    /// its sender's earlier messages, for its type's pacing limit, and for the end of a pause.
     /// </summary>
     /// <returns>False if no such message is pending.</returns>
     public async Task<bool> RetryAsync(
@@ -96,7 +96,9 @@ public sealed class MessageClient
         ChangeAsync(MessageAction.Drop, recipient, key, cancellationToken);
 
     /// <summary>Stops the delivery of messages and reminders. Commands, queries and views continue.</summary>
-    /// <param name="className">The recipients' class; null for all classes and all projections.</param>
+    /// <param name="className">
+    /// The recipient type, such as <c>order</c>; null for all deliveries and all projections.
+    /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="KeyNotFoundException">The journal knows no such class.</exception>
     public Task PauseAsync(string? className = null, CancellationToken cancellationToken = default) =>

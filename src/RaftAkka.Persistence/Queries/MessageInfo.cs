@@ -11,7 +11,7 @@ public enum MessageState
     /// <summary>It is on its way, or waits behind an earlier message of its sender.</summary>
     Pending,
 
-    /// <summary>It waits for its turn under the limit of its type.</summary>
+    /// <summary>It waits for its turn under its type's pacing limit.</summary>
     Paced,
 
     /// <summary>It has failed, and is retried after a back-off.</summary>
@@ -79,7 +79,9 @@ public sealed record MessageInfo
     /// <summary>How often its handler has failed, since it was sent or last retried.</summary>
     public int Failures => Status.Failures;
 
-    /// <summary>Why it has last failed, or why the journal has parked it; otherwise null.</summary>
+    /// <summary>
+    /// The last failure's error, or why the journal parked the message; null if there is neither.
+    /// </summary>
     public string? LastError => Status.Error is "" ? null : Status.Error;
 
     /// <summary>The time of <see cref="LastError"/>.</summary>
@@ -99,8 +101,8 @@ public sealed record DeliveryStatus(bool IsAllPaused, IReadOnlyList<ClassDeliver
 
 /// <summary>The messages to one class of recipients.</summary>
 /// <param name="Class">Its name.</param>
-/// <param name="IsPaused">Whether it has a pause of its own.</param>
+/// <param name="IsPaused">Whether this class itself is paused, regardless of a pause of all classes.</param>
 /// <param name="Failing">The number of its messages with an error that are not parked.</param>
 /// <param name="Parked">The number of parked ones.</param>
-/// <param name="Paced">The number of those that wait for their turn under a limit.</param>
+/// <param name="Paced">The number of its messages that wait for their turn under a pacing limit.</param>
 public sealed record ClassDelivery(string Class, bool IsPaused, long Failing, long Parked, long Paced);

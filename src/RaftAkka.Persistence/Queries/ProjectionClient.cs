@@ -37,7 +37,7 @@ public class ProjectionClient
         return all;
     }
 
-    /// <summary>How far a projection has got.</summary>
+    /// <summary>Reads a projection's progress.</summary>
     public async Task<ProjectionStatus> GetStatusAsync(
         string name, CancellationToken cancellationToken = default)
     {
@@ -59,7 +59,9 @@ public class ProjectionClient
         return 0;
     }
 
-    /// <summary>All totals of a projection. Up to 1 MiB of them are from the same moment.</summary>
+    /// <summary>
+    /// All totals of a projection. If they fit in 1 MiB, they come from one consistent read.
+    /// </summary>
     public async Task<IReadOnlyDictionary<string, decimal>> GetTotalsAsync(
         string name, CancellationToken cancellationToken = default)
     {
@@ -72,8 +74,8 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// One page of the totals whose keys have a prefix, in the order of the keys' UTF-8. Up to 1 MiB of them
-    /// are from the same moment.
+    /// One page of the totals whose keys have a prefix, sorted by the keys' UTF-8 bytes. If they fit in 1
+    /// MiB, they come from one consistent read.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="prefix">The beginning of the keys; empty for all.</param>
@@ -104,7 +106,9 @@ public class ProjectionClient
         return page;
     }
 
-    /// <summary>The events that a projection has skipped since its last reset, id by id.</summary>
+    /// <summary>
+    /// The events that a projection has skipped since its last reset, grouped by persistence id.
+    /// </summary>
     public IAsyncEnumerable<SkippedEvent> GetSkippedAsync(
         string name, CancellationToken cancellationToken = default)
     {
@@ -120,8 +124,8 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// Pauses a projection, also across restarts, cancels the tokens of its handlers, and waits until its
-    /// workers have left them. Safe to repeat.
+    /// Pauses a projection, cancels its handlers' tokens, and waits until the handlers have returned. The
+    /// pause survives restarts. Safe to repeat.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="timeout">The longest wait for the workers, in real time. Default 30 s.</param>
@@ -142,13 +146,15 @@ public class ProjectionClient
                     $"worker {worker} has not confirmed that",
                     "Unless its process has ended, its handler may still run.").ConfigureAwait(false);
 
-        // The journal does not know of a handler whose claim has just ended, or whose event was deleted.
+        // Also wait for handlers in this process: the journal does not know of a handler whose claim has just
+        // ended, or whose event was deleted.
         while (RunsHandlerOf(name)
             && await ReadAsync(key, cancellationToken).ConfigureAwait(false) is { Record.IsPaused: true })
             await WaitAsync("a handler in this process has not ended", "It can store nothing.")
                 .ConfigureAwait(false);
 
-        // A worker without events need not confirm, so a stopped application does not cause a timeout.
+        // A worker without pending events need not confirm the pause, so a stopped application does not cause
+        // a timeout.
         bool HasStopped(ProjectionProgress? now, int worker)
         {
             if (now is not { Record.IsPaused: true }) return true;
@@ -179,15 +185,15 @@ public class ProjectionClient
 
     /// <summary>
     /// Restarts a projection from an offset, and deletes its totals and its records of skipped events. The
-    /// handler gets the events again, but the journal stores its emitted events, reminders and messages only
-    /// for the events that it has never handled. It still gets the deleted and erased events after the offset
-    /// that it had not passed. A paused projection stays paused.
+    /// handler receives the events again, but the events, reminders and messages that it emits are stored
+    /// only for events that it has never handled. It still receives deleted and erased events after the
+    /// offset if it had not yet passed them. A paused projection stays paused.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="afterOffset">
     /// The projection resumes after this offset; <see cref="long.MaxValue"/> for the end.
     /// </param>
-    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <param name="cancellationToken">Cancels the call, unless it has already been sent.</param>
     /// <exception cref="ArgumentOutOfRangeException">The journal has no such offset.</exception>
     /// <exception cref="CommandNotAppliedException">The journal lacks feature level 7.</exception>
     public Task ResetAsync(
@@ -203,7 +209,7 @@ public class ProjectionClient
     /// <param name="afterOffset">
     /// The projection resumes after this offset; <see cref="long.MaxValue"/> for the end.
     /// </param>
-    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <param name="cancellationToken">Cancels the call, unless it has already been sent.</param>
     public Task ResetAsync(
         string name, bool repeatEffects, long afterOffset = 0, CancellationToken cancellationToken = default)
     {
@@ -241,7 +247,7 @@ public class ProjectionClient
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="eventClass">The stored name, as the status and the health check give it.</param>
-    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <param name="cancellationToken">Cancels the call, unless it has already been sent.</param>
     /// <exception cref="ArgumentException">No release lists the class, or all do.</exception>
     public async Task DropClassAsync(
         string name, string eventClass, CancellationToken cancellationToken = default)
@@ -252,11 +258,11 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// Passes over one event, and records it as skipped. If a handler runs for it, its token is canceled.
+    /// Skips one event, and records it as skipped. If a handler is running for it, its token is canceled.
     /// </summary>
     /// <param name="name">The projection's name.</param>
-    /// <param name="offset">The event's offset, as the status, the log and the health check name it.</param>
-    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <param name="offset">The event's offset, as shown in the status, the log and the health check.</param>
+    /// <param name="cancellationToken">Cancels the call, unless it has already been sent.</param>
     /// <exception cref="ArgumentOutOfRangeException">
     /// The projection has no such event, has passed it, or has yet to get to it.
     /// </exception>
@@ -297,7 +303,7 @@ public class ProjectionClient
         byte[] name, CancellationToken token, int worker = Slices.Count) =>
         Journal.QueryAsync(new ReadProgress(name, worker), token);
 
-    /// <summary>Ends once this process has tried to register a projection that it has started.</summary>
+    /// <summary>Completes once this process has tried to register a projection that it has started.</summary>
     internal virtual Task RegisteredAsync(string name) => Task.CompletedTask;
 
     /// <summary>Whether a handler of a projection runs in this process now.</summary>

@@ -6,8 +6,8 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Queries;
 
 /// <summary>
-/// Refuses a start position from which a query would skip events. Every read is linearizable, so a replica
-/// that lags causes no refusal.
+/// Rejects a start position from which a query would skip events. Every read is linearizable, so a lagging
+/// replica cannot cause a false rejection.
 /// </summary>
 internal static class QueryStart
 {
@@ -20,7 +20,8 @@ internal static class QueryStart
     }
 
     /// <summary>
-    /// The client checks this, because a server cannot tell the query from the recovery of an actor.
+    /// Checks the sequence number at which a query by id starts. The client does this, because a server
+    /// cannot distinguish such a query from an actor's recovery.
     /// </summary>
     /// <param name="client">The journal.</param>
     /// <param name="id">The persistence id.</param>
@@ -41,14 +42,16 @@ internal static class QueryStart
         var facts = $"The query starts after event {after} of an id whose events end at {first.Head}. ";
         if (gaps.Behind(after, first.Head) is { } behind) throw new EventsLostException(behind, facts);
 
-        // No event from before a loss has a number above the offset at which the journal resumed.
+        // A lost event's sequence number cannot exceed the offset at which the journal resumed after the
+        // loss.
         var loss = gaps.All.FirstOrDefault(gap => gap.Resumed > after);
         var skipped = numbering.Skipped.FirstOrDefault(range => range.Contains(after));
         if (loss != default && skipped.Through == loss.Resumed) throw new EventsLostException(loss, facts);
         if (gaps.ErasedAt > 0 && (after > first.Head || skipped != default))
             throw new InvalidOperationException($"{facts}The id was erased. Read it again from its start.");
 
-        // An aggregate's numbers begin above those of its erased events, and an actor's begin at 1.
+        // After an erasure, an aggregate's sequence numbers continue above the erased ones, but an actor's
+        // restart at 1, which makes the number ambiguous.
         if (gaps.ErasedAt > 0 && numbering.Skipped is not [(0, _), ..])
             throw Ambiguous(facts, "The id was erased");
         if (loss == default || Survives(first)) return;

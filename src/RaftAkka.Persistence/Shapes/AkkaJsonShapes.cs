@@ -90,7 +90,8 @@ internal sealed class AkkaJsonShapes(JsonSerializerSettings settings)
         };
     }
 
-    // Json.NET runs no constructor of a struct with setters, but the programmer expects its defaults.
+    // Json.NET runs no constructor for a struct with setters. Search its constructors anyway, because the
+    // programmer expects their parameter defaults to apply.
     private static ParameterInfo? ParameterOf(JsonObjectContract owner, JsonProperty property) =>
         owner.UnderlyingType.GetConstructors(Types.Own)
             .Where(one => IsCreator(owner, one)

@@ -11,9 +11,9 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Persistence.Shapes;
 
 /// <summary>
-/// Describes how its serializer reads a class of events or messages. The catalog stores the JSON of this
-/// record, so any change to the meaning of that JSON needs a new <see cref="Version"/>. It holds no stored
-/// data.
+/// Describes how an event or message class is read by its serializer. The catalog stores this record as JSON,
+/// so any change to the meaning of that JSON needs a new <see cref="Version"/>. A shape contains no data from
+/// stored values.
 /// </summary>
 /// <param name="Version">The version of the format. A comparison skips shapes of other versions.</param>
 /// <param name="Types">The class, and all types that it reaches. They refer to each other by index.</param>

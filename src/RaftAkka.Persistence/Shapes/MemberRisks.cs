@@ -5,7 +5,7 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Persistence.Shapes;
 
-/// <summary>The risks of a member that one release stores, and another lacks.</summary>
+/// <summary>Finds the risks caused by a member that one release stores and another lacks.</summary>
 internal static class MemberRisks
 {
     private static readonly JsonSerializerOptions Readable =
@@ -46,7 +46,8 @@ internal static class MemberRisks
             + $"Keep {before} as its default, and pass the new value where you create the object.");
     }
 
-    // An alias has the same number today. A renamed value has kept its number, and no type has both names.
+    // Two names are the same enum value if they are aliases with the same number today, or if the value was
+    // renamed: it kept its number, and neither version has both names.
     private static bool IsSameEnumValue(string before, TypeShape old, string now, TypeShape today) =>
         old.Numbers is not null && today.Numbers is not null && NumberOf(now, today) is { } number
         && (today.Numbers.TryGetValue(before, out var kept)
@@ -80,7 +81,8 @@ internal static class MemberRisks
             + "default, such as = null or = 0, and do not make it required.");
     }
 
-    // An earlier default that is unknown may have varied, too.
+    // Reports a default that varies between reads, unless an earlier default is unknown and may have varied
+    // too.
     private static TypeRisk? OfVarying(TypeHistory type, MemberShape member)
     {
         if (!member.HasVaryingDefault || type.Earlier.Any(old => old.Covers(member)
@@ -100,7 +102,7 @@ internal static class MemberRisks
         MayAffect: writer => writer.Find(member) is not { MayBeOmitted: false },
         Affects: part => part.Lacks(member));
 
-    // Only the newest release still runs during the rollout, and again after a rollback.
+    // Compares only with the previous release, the only one that runs during the rollout or after a rollback.
     private static IEnumerable<TypeRisk> OfRemovedMembers(TypeHistory type, bool isTyped)
     {
         // A static instance is stored by its name, and not by its members.

@@ -28,7 +28,7 @@ internal static class ShapeComparison
         var histories = TypeHistory.AllOf(today, known);
         Func<string, string> subtypeOf = isTyped ? name => name : name => SubtypeOf(name, payloads);
 
-        // One type may occur in several places.
+        // Group the risks by subject, because one type may occur in several places.
         var found =
             from history in histories
             from risk in MemberRisks.Of(history, isTyped, isWritten).Concat(ValueRisks.Of(history, isTyped))

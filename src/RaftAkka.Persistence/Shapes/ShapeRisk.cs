@@ -17,7 +17,7 @@ internal sealed record ShapeRisk(string Subject, string Text)
     /// <summary>Whether the risk could affect a value that a shape has written.</summary>
     public bool MayAffect(ClassShape writer) => MayHaveWritten(writer);
 
-    /// <summary>Whether the risk affects a stored value. Damaged bytes prove nothing.</summary>
+    /// <summary>Whether the risk affects a stored value. Corrupt bytes count as unaffected.</summary>
     public bool Affects(ReadOnlySpan<byte> payload)
     {
         try

@@ -10,7 +10,7 @@ namespace RaftAkka.Persistence.Shapes;
 /// <param name="HasFields">Whether the JSON is in the field form of typed values.</param>
 internal readonly record struct StoredPart(TypeHistory Type, JsonElement Json, bool HasFields)
 {
-    // An object with one of these keys stands for a value whose members are not stored in it.
+    // An object with one of these keys is a placeholder, which does not contain the value's members.
     private static readonly string[] Substitutes =
         [FieldFormat.Reference, FieldFormat.Constant, FieldFormat.Json, FieldFormat.Converted];
 

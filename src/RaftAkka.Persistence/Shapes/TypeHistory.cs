@@ -9,7 +9,7 @@ internal sealed class TypeHistory
     private TypeHistory(string place, TypeShape today, TypeShape?[] ran) =>
         (Place, Today, Ran) = (place, today, ran);
 
-    /// <summary>The first member that leads here, such as <c>Invoice.Note</c>.</summary>
+    /// <summary>The first member through which this type is reached, such as <c>Invoice.Note</c>.</summary>
     public string Place { get; }
 
     public TypeShape Today { get; }

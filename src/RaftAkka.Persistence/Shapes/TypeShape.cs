@@ -4,13 +4,17 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Persistence.Shapes;
 
-/// <summary>The kinds of types. They are strings, so that a release can read those of a later one.</summary>
+/// <summary>
+/// The kinds of types. They are strings, so that a release can read kinds that a later one adds.
+/// </summary>
 internal static class TypeKind
 {
     /// <summary>A class or struct that is stored by its members.</summary>
     public const string Object = "object";
 
-    /// <summary>An object that a listed converter writes now. Older values have its members.</summary>
+    /// <summary>
+    /// An object that a listed converter now writes. Older values were stored by their members.
+    /// </summary>
     public const string Converted = "converted";
 
     public const string Collection = "collection";

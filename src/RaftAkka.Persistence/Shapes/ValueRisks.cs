@@ -67,7 +67,7 @@ internal static class ValueRisks
                 && moved.Exists(one => isFlags ? IsBitOf(one.Number, new(stored)) : one.Number == stored))];
     }
 
-    // Each release with a catalog stores the name of a case, so only older values depend on the position.
+    // Every release with a catalog stores a union case by name, so only older values depend on its position.
     private static IEnumerable<TypeRisk> OfUnionPositions(TypeHistory type)
     {
         var moved = MovedNumbers(type);
