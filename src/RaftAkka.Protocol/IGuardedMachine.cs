@@ -4,8 +4,8 @@ namespace RaftAkka.Protocol;
 internal interface IGuardedMachine
 {
     /// <summary>
-    /// The default for <c>raft.tls.key-policy</c>. Its commands for administrators stay reserved under any
-    /// other policy.
+    /// The default for <c>raft.tls.key-policy</c>. Commands that this policy reserves for administrators stay
+    /// reserved even if another policy is configured.
     /// </summary>
     IKeyPolicy Policy { get; }
 

@@ -3,7 +3,7 @@ namespace RaftAkka.Protocol;
 /// <summary>A journal of events, as its server sees it. Any thread may read it.</summary>
 internal interface IJournalEnd
 {
-    /// <summary>The last offset that is given out; null while the machine has no state.</summary>
+    /// <summary>The last offset that has been assigned; null while the machine has no state.</summary>
     long? LastOffset { get; }
 
     /// <summary>Whether any command has changed the state.</summary>

@@ -1,6 +1,8 @@
 namespace RaftAkka.Protocol;
 
-/// <summary>The releases before 0.8.0, whose data opens, but whose servers are no supported peers.</summary>
+/// <summary>
+/// The releases before 0.8.0. Their data can be opened, but their servers are not supported as peers.
+/// </summary>
 internal static class OldReleases
 {
     /// <summary>The advice in every message about such a server.</summary>

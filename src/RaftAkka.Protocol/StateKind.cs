@@ -4,10 +4,10 @@ namespace RaftAkka.Protocol;
 /// <param name="Number">Its number in files and messages.</param>
 internal readonly record struct StateKind(byte Number)
 {
-    /// <summary>The file or message does not tell, as those of earlier releases.</summary>
+    /// <summary>The file or message has no kind, as in earlier releases.</summary>
     public static StateKind Unknown => default;
 
-    /// <summary>A machine that an application has written. No tool has it.</summary>
+    /// <summary>An application's own state machine, which RaftAkka's tools cannot run.</summary>
     public static StateKind Application => new(1);
 
     /// <summary>A machine with an <see cref="IJournalEnd"/>.</summary>
@@ -22,9 +22,9 @@ internal readonly record struct StateKind(byte Number)
     public bool DiffersFrom(StateKind other) => IsKnown && other.IsKnown && this != other;
 
     /// <summary>
-    /// Whether a cluster of this kind refuses a machine. An application's machine may be a wrapper around
-    /// one of the kind <see cref="Store"/>, or <see cref="Journal"/> if its state is on disk. So those
-    /// differences prove no mistake.
+    /// Whether a cluster of this kind refuses a state machine. An application's machine may wrap a
+    /// <see cref="Store"/> machine, or a <see cref="Journal"/> machine if its state is on disk, so those
+    /// mismatches are allowed.
     /// </summary>
     public bool Refuses(StateKind machine, bool isOnDisk)
     {

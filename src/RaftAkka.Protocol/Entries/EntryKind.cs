@@ -18,8 +18,8 @@ internal enum EntryKind : byte
     Commands = 3,
 
     /// <summary>
-    /// No effect: see <c>LoggedDigest</c>. Logs from before reads bypassed the log have queries under this
-    /// number, so releases before 0.9.0 accept any payload, and ignore it.
+    /// Has no effect on the state: see <c>LoggedDigest</c>. Before reads bypassed the log, this number was
+    /// used for queries, so releases before 0.9.0 accept any payload, and ignore it.
     /// </summary>
     Digest = 4,
 

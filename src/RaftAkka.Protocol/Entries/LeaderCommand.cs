@@ -5,12 +5,13 @@ namespace RaftAkka.Protocol.Entries;
 /// <summary>The kind of a <see cref="LeaderCommand"/>. The numbers are part of the format.</summary>
 internal enum LeaderCommandKind : byte
 {
-    /// <summary>The state may take so many bytes of memory.</summary>
+    /// <summary>Limits the state's memory. The number is the limit in bytes.</summary>
     LimitMemory = 1,
 
     /// <summary>
     /// The cluster was recovered or restored, so clients may have seen revisions that the log has lost. The
-    /// number is the leader's time in microseconds since 1970, or what a managed state makes of it.
+    /// number is the leader's time in microseconds since 1970, or a value that a managed state derives from
+    /// it.
     /// </summary>
     SkipRevisions = 2,
 
@@ -23,7 +24,7 @@ internal enum LeaderCommandKind : byte
     /// <summary>The same, because the journal was restored under another cluster id.</summary>
     PauseCopy = 4,
 
-    /// <summary>A journal repeats an erase from after the restored moment.</summary>
+    /// <summary>A journal repeats an erasure that was made after the restore point.</summary>
     RepeatErase = 5,
 }
 
@@ -39,7 +40,8 @@ internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Numbe
     private const int Bytes = 1 + sizeof(long);
 
     /// <summary>
-    /// After the recovery of a journal, another i64: its last offset that is known to have been committed.
+    /// An optional second i64, written after a journal's forced recovery: the last offset that is known to
+    /// have been committed.
     /// </summary>
     public long? CommittedOffset { get; init; }
 

@@ -27,8 +27,8 @@ internal sealed class LogEntry
     public EntryKind Kind { get; }
 
     /// <summary>
-    /// The time at which a leader created the entry, in UTC, by the leader's clock. Only commands and clock ticks
-    /// have one, and not those from before times existed.
+    /// The time at which a leader created the entry, in UTC, by the leader's clock. Only commands and clock
+    /// ticks have a time, unless they were logged by a release that recorded none.
     /// </summary>
     public DateTimeOffset? Time { get; }
 
@@ -50,7 +50,8 @@ internal sealed class LogEntry
     {
         var record = RecordCodec.Encode(id, (byte)kind, payload, time);
 
-        // The time as other servers read it, so that all state machines get the same one.
+        // Use the truncated time that other servers will decode, so that all state machines get the same
+        // value.
         RecordCodec.TryReadTime(record, out var recorded);
         return new LogEntry(new RecordHeader(id, (byte)kind, record.Length) { Time = recorded }, record);
     }

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace RaftAkka.Protocol.Entries;
 
-/// <summary>The hash of one member of all results in a range of entries.</summary>
+/// <summary>
+/// The hash of one member (field or property) across all command results in a range of entries.
+/// </summary>
 internal readonly record struct ResultHash(LogIndex First, LogIndex Last, uint Member, uint Hash);
 
 /// <summary>

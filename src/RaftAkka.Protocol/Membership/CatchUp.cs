@@ -2,9 +2,9 @@ namespace RaftAkka.Protocol.Membership;
 
 /// <summary>
 /// Determines whether a learner has caught up (dissertation §4.2.1). The leader replicates in rounds. Each
-/// round contains the log at its start. While rounds take long, the leader's log grows faster than the
-/// learner's. After a round that takes less than an election timeout, a promotion delays commits by no more
-/// than that.
+/// round sends the entries that the leader had when the round began. While rounds take long, the leader's log
+/// grows faster than the learner's. Once a round takes less than an election timeout, promoting the learner
+/// delays commits by at most that long.
 /// </summary>
 /// <param name="last">The leader's last entry.</param>
 /// <param name="now">The current time.</param>
@@ -26,7 +26,7 @@ internal sealed class CatchUp(LogIndex last, TimeSpan now, TimeSpan electionTime
     /// <param name="now">The current time.</param>
     public void OnMatched(LogIndex matched, LogIndex last, TimeSpan now) => OnMatched(matched, last, now, TimeSpan.Zero);
 
-    // With the time that a round may take longer, because the voters are slow, too.
+    // `allowance` is extra time that a round may take, because the voters are slow too.
     internal void OnMatched(LogIndex matched, LogIndex last, TimeSpan now, TimeSpan allowance)
     {
         if (matched < _end) return;

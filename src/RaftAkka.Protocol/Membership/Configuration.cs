@@ -138,7 +138,7 @@ internal sealed class Configuration
         return new Configuration(Members, [], [.. Removed.Union(gone).Order()], Marks);
     }
 
-    /// <summary>Returns a copy with the disks of members whose disk was unknown.</summary>
+    /// <summary>Returns a copy that fills in the disk ids of members whose disk was unknown.</summary>
     /// <param name="diskOf">Returns a member's disk; <see cref="DiskId.Unknown"/> if it is still unknown.</param>
     public Configuration WithDisks(Func<ServerId, DiskId> diskOf)
     {
@@ -211,7 +211,7 @@ internal sealed class Configuration
 
     internal Configuration WithRecovery(RecoveryMark recovery) => WithMarks(Marks with { Recovery = recovery });
 
-    /// <summary>Returns a copy for a log that has lost all entries after one.</summary>
+    /// <summary>Returns a copy for a log that has lost all entries after <c>last</c>.</summary>
     internal Configuration AfterLoss(LogIndex last, DateTimeOffset now) =>
         WithMarks(Marks with { Tokens = Marks.Tokens.AfterLoss(last, now) });
 
@@ -225,7 +225,9 @@ internal sealed class Configuration
             && Removed.SequenceEqual(other.Removed) && Marks == other.Marks;
     }
 
-    /// <summary>The members by id, for a reader: learners marked with <c>+</c>, replicas with <c>~</c>.</summary>
+    /// <summary>
+    /// The member ids, for display. Learners are marked with <c>+</c>, and replicas with <c>~</c>.
+    /// </summary>
     public override string ToString()
     {
         var members = string.Join(' ', Members.Select(Named));

@@ -22,7 +22,8 @@ namespace RaftAkka.Protocol.Membership;
 ///                 u8   length of the id
 ///                      id, ASCII
 /// </code>
-/// The founding id and the mark of a recovery are among the removed servers: see <see cref="FoundingId.ToRemoved"/>.
+/// The founding id and the recovery mark are encoded as ids in the list of removed servers: see
+/// <see cref="FoundingId.ToRemoved"/>.
 /// </summary>
 internal static class ConfigurationCodec
 {

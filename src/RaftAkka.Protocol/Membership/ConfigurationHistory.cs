@@ -33,8 +33,8 @@ internal sealed class ConfigurationHistory
     /// <summary>The founding id that no later leader can change; none if it is not known yet.</summary>
     /// <param name="committed">The commit index.</param>
     /// <param name="isDurable">
-    /// Whether the whole log is on disk. Then its first configuration counts without a commit, because another
-    /// first leader would need this server's vote. Before that, a power cut can still take it.
+    /// Whether the whole log is on disk. If so, its first configuration counts even if uncommitted, because
+    /// any other first leader would need this server's vote. Until then, a power failure can still lose it.
     /// </param>
     internal FoundingId FoundingAt(LogIndex committed, bool isDurable)
     {
@@ -75,8 +75,9 @@ internal sealed class ConfigurationHistory
         {
             var (index, configuration) = _known[i];
 
-            // The settings of a server that joined call it a voter, although the cluster never did. A real
-            // voter loses its vote through a joint configuration, which is in the log.
+            // Ignore the initial configuration: a joined server's settings list it as a voter, although the
+            // cluster never made it one. A real voter loses its vote through a joint configuration, which is
+            // in the log.
             if (index == LogIndex.Zero && _known.Count > 1) break;
             if (configuration.IsVoter(server))
                 return configuration.HasSameVoters(Latest) ? CampaignRight.Full : CampaignRight.LastResort;

@@ -1,9 +1,9 @@
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>A member as its leader sees it.</summary>
-/// <param name="Silence">The time since its last answer.</param>
-/// <param name="Answers">Whether that time is normal.</param>
-/// <param name="IsSound">Whether it answers, and has a usable log and state.</param>
+/// <param name="Silence">The time since the member last responded.</param>
+/// <param name="Answers">Whether that time is short enough for the member to count as responsive.</param>
+/// <param name="IsSound">Whether the member is responsive, and has a usable log and state.</param>
 internal readonly record struct MemberHealth(TimeSpan Silence, bool Answers, bool IsSound);
 
 /// <summary>The conditions under which a leader changes the members without an operator.</summary>
@@ -21,10 +21,12 @@ internal enum HealingGuard
 /// </summary>
 internal static class HealingRules
 {
-    /// <summary>The silence after which a learner no longer holds up the repair of another server.</summary>
+    /// <summary>
+    /// How long a learner may be unresponsive before it stops blocking the repair of another server.
+    /// </summary>
     public static readonly TimeSpan LearnerIsGoneAfter = TimeSpan.FromMinutes(1);
 
-    /// <summary>The guards that forbid a change now, each with its facts.</summary>
+    /// <summary>The guards that forbid a membership change now, each with an explanation.</summary>
     /// <param name="members">The committed configuration.</param>
     /// <param name="seat">The member to replace; null to add one.</param>
     /// <param name="health">The health of each member.</param>
@@ -41,18 +43,19 @@ internal static class HealingRules
                     .Where(one => one.IsVoter && !health(one.Id).IsSound).Select(one => one.Id)
                     .Concat(seat is { IsVoter: true } ? [seat.Id] : [])));
 
-        // A new server that is slow to catch up must not hold up a repair.
+        // A repair waits only for other repairs, not for a new server that is slow to catch up.
         if (others.FirstOrDefault(one => one.Role == MemberRole.Learner && (seat is null || IsRepaired(one))
                 && health(one.Id).Silence < LearnerIsGoneAfter) is { } learner)
             yield return (HealingGuard.OneAtATime, $"{learner.Id} has to catch up first");
 
-        // A disk that damages every new log must not use up the operator's removals.
+        // Keep half of the removal limit for the operator, or a disk that corrupts every new log could use it
+        // up.
         if (seat is not null && members.Removed.Length >= Configuration.RemovedMax / 2)
             yield return (HealingGuard.IdsAreLeft,
                 $"{members.Removed.Length} servers were removed, so only an operator may replace more");
     }
 
-    /// <summary>Whether an applicant's new log has a disk id that its predecessor did not have.</summary>
+    /// <summary>Whether an applicant has a valid disk id that differs from the replaced member's.</summary>
     public static bool IsNewDisk(DiskId disk, Member? seat) =>
         disk != DiskId.Unknown && disk != DiskId.RolledBack && disk != seat?.Disk;
 
@@ -75,11 +78,16 @@ internal static class HealingRules
         return seat is null ? [added] : [new MemberChange.Remove(seat.Id), added];
     }
 
-    /// <summary>Whether a spare may take a silent member's place. A dead repair counts as a voter.</summary>
+    /// <summary>
+    /// Whether a spare may replace an unresponsive member: a voter, or a learner that died while being
+    /// repaired.
+    /// </summary>
     public static bool NeedsSpare(Member silent) =>
         silent.IsVoter || (silent.Role == MemberRole.Learner && IsRepaired(silent));
 
-    /// <summary>One joint change, so that the cluster never has fewer voters.</summary>
+    /// <summary>
+    /// Replaces the member with the spare in one joint change, so the cluster never has fewer voters.
+    /// </summary>
     public static MemberChange[] TakeOver(ServerId silent, ServerId spare) =>
         [new MemberChange.Remove(silent), new MemberChange.SetRole(spare, MemberRole.Voter)];
 

@@ -82,7 +82,9 @@ public enum MembershipRefusal
     /// <summary>The server has never answered. It cannot be a voter before the cluster knows its disk.</summary>
     NotHeardYet = 11,
 
-    /// <summary>Too few of the remaining voters answer and store, so the quorum would be lost.</summary>
+    /// <summary>
+    /// Too few of the remaining voters respond and store entries, so the quorum would be lost.
+    /// </summary>
     NoQuorumLeft = 12,
 }
 

@@ -91,8 +91,8 @@ internal static class MembershipRules
                 : No(MembershipRefusal.AlreadyMember, $"'{added.Id}' is already a member, at {member.Address}");
         }
 
-        // The followers refuse a configuration in which a member has lost its disk, so the leader could never commit
-        // anything again.
+        // Reject removing and re-adding an id in one change. The followers reject a configuration in which a
+        // member has lost its disk id, so the leader could never commit anything again.
         if (current.Find(added.Id) is not null)
             return No(MembershipRefusal.IdUsedBefore, $"the same change removes '{added.Id}'; give the server another id");
 

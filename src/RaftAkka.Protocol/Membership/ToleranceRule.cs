@@ -6,20 +6,24 @@ internal enum Fitness : byte
     /// <summary>It stores entries, votes, and can lead.</summary>
     Full = 0,
 
-    /// <summary>It stores entries, but its log is doubtful or behind, or its machine fails.</summary>
+    /// <summary>
+    /// It stores entries, but its log is doubtful or behind, or its state machine is failing.
+    /// </summary>
     StoresOnly = 1,
 
-    /// <summary>It is silent, its disk takes no entries, or its acknowledgements do not count.</summary>
+    /// <summary>
+    /// It is unresponsive, its disk accepts no entries, or its acknowledgements do not count.
+    /// </summary>
     StoresNothing = 2,
 }
 
 /// <summary>
-/// How many servers may stop, whichever they are, so that a write still succeeds. The leader may be among
-/// them, so the rest must include a majority of fully fit voters that all hear each other.
+/// Computes how many arbitrary servers may stop while writes still succeed. The leader may be among them, so
+/// the rest must include a majority of fully fit voters that can all reach each other.
 /// </summary>
 internal static class ToleranceRule
 {
-    /// <returns>Null if not even a write without further failures is sure to succeed.</returns>
+    /// <returns>Null if a write may fail even without further failures.</returns>
     /// <param name="members">The leader's configuration.</param>
     /// <param name="committed">The last committed one, which the next leader may still have.</param>
     /// <param name="leader">The leader.</param>
@@ -34,9 +38,11 @@ internal static class ToleranceRule
             set => set.Voters.Count(voter => fitness(voter) == Fitness.Full) - set.Majority));
     }
 
-    /// <summary>Lowers the leader's number by the broken links between followers.</summary>
-    /// <param name="failures">The leader's number.</param>
-    /// <param name="links">The pairs of voters that may not hear each other.</param>
+    /// <summary>
+    /// Lowers the number of tolerated failures to account for broken links between followers.
+    /// </summary>
+    /// <param name="failures">The number that the leader has computed.</param>
+    /// <param name="links">The pairs of voters that may be unable to reach each other.</param>
     public static int WithBrokenLinks(int failures, IEnumerable<(ServerId One, ServerId Other)> links)
     {
         // One end of each link counts as failed. The voters that remain all hear each other.

@@ -15,7 +15,8 @@ internal sealed class LogTerms
 
     private readonly List<EntryId> _runs;
 
-    // The outline up to the base. No file has it, so a start or an installation leaves only the base.
+    // The outline up to the base. It is not persisted, so after a restart or a snapshot installation it has
+    // only the base.
     private EntryId[] _compacted;
 
     /// <summary>The terms of an empty log.</summary>
@@ -47,8 +48,8 @@ internal sealed class LogTerms
     public EntryId Last { get; private set; }
 
     /// <summary>
-    /// The earliest known entry of each of the latest terms, also before the base. Each entry from the first
-    /// of them on has the term of the last one at or before it.
+    /// The earliest known entry of each of the latest terms, including terms before the base. From the first
+    /// listed entry on, every log entry has the term of the nearest listed entry at or before it.
     /// </summary>
     /// <remarks>
     /// The terms before the base are forgotten at a restart, and when a snapshot is installed. A follower

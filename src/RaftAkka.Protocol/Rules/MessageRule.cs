@@ -47,7 +47,8 @@ internal static class MessageRule
         if (message.Header.Term < receiver.CurrentTerm || message is not (AppendEntries or InstallSnapshot))
             return false;
 
-        // A second leader of a term has its own entries under the same ids.
+        // A second leader of the same term has different entries with the same ids, so it contradicts any
+        // entry that was committed here in that term.
         if (OfLeader(message, receiver) is not null)
             return receiver.Log.TermAt(receiver.Committed) == message.Header.Term;
         return message is AppendEntries append

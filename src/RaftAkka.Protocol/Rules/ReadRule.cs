@@ -32,9 +32,9 @@ internal static class ReadRule
     }
 
     /// <summary>
-    /// Whether a follower's request for a read index needs no round. The follower sent the request after its
-    /// reads began, and the leader got it later still. If both were in the leader's term then, and the two
-    /// are a majority, no leader of a later term had been elected when those reads began.
+    /// Whether a follower's request for a read index needs no heartbeat round. The follower sent the request
+    /// after its reads began, and the leader received it later still. If both were in the leader's term then,
+    /// and the two are a majority, no leader of a later term had been elected when those reads began.
     /// Deviation: in the dissertation, the leader runs a round for each request.
     /// </summary>
     /// <remarks>
@@ -54,8 +54,8 @@ internal static class ReadRule
     /// leader's term when each of them answered, no later leader had been elected when those reads began.
     /// Deviation: in the dissertation, the leader asks the followers itself, which takes two more hops.
     /// </summary>
-    /// <param name="quorum">What the leader has named with its answer.</param>
-    /// <param name="replies">The witnesses' replies to the same try.</param>
+    /// <param name="quorum">The voters and the term that the leader sent with its answer.</param>
+    /// <param name="replies">The witnesses' replies for the same attempt.</param>
     internal static bool ConfirmsAnswer(ReadQuorum quorum, List<TermReply> replies) =>
         quorum.HasMajority(voter => voter == quorum.Leader || HasWitnessed(voter, quorum, replies));
 

@@ -3,13 +3,15 @@ namespace RaftAkka.Protocol.Rules;
 /// <summary>What the <see cref="StartRule"/> tells a server to do now.</summary>
 internal readonly record struct StartDecision(StartAction Action, StartReason Reason)
 {
-    /// <summary>Whether the server may campaign, if its members allow that.</summary>
+    /// <summary>Whether the server may campaign, provided that its configuration allows it.</summary>
     public bool MayCampaign { get; init; } = true;
 
     /// <summary>Whether it may vote for a candidate with an empty log. It may always elect others.</summary>
     public bool MayElectEmpty { get; init; } = true;
 
-    /// <summary>Whether it keeps listing its backup target, because another answer would matter.</summary>
+    /// <summary>
+    /// Whether it keeps listing its backup target, because a new result could change the decision.
+    /// </summary>
     public bool ListsTarget { get; init; }
 }
 
@@ -27,7 +29,7 @@ internal enum StartAction
     /// <summary>Restore the backups, and start again with them.</summary>
     Restore,
 
-    /// <summary>Do nothing until an operator has changed the facts.</summary>
+    /// <summary>Do nothing until an operator has fixed the cause.</summary>
     Refuse,
 }
 
@@ -35,7 +37,9 @@ internal enum StartReason
 {
     KnowsCluster,
 
-    /// <summary>A cluster has written to a server whose settings name only itself.</summary>
+    /// <summary>
+    /// An existing cluster has contacted this server, although its settings list only itself.
+    /// </summary>
     ClusterHasWritten,
 
     AnotherIsRestored,
@@ -43,18 +47,22 @@ internal enum StartReason
     /// <summary>The server needs no other vote, so it first listens for an existing cluster.</summary>
     Listens,
 
-    /// <summary>It has no list of first members, or no permit to use it, until it gets an init.</summary>
+    /// <summary>
+    /// It waits for <c>init</c>, because it has no bootstrap member list, or no permit to use it.
+    /// </summary>
     AwaitsInit,
 
     HasList,
 
-    /// <summary>It does what <c>init</c> does, because the restore was the operator's decision.</summary>
+    /// <summary>It bootstraps without <c>init</c>, because the restore was the operator's decision.</summary>
     IsRestored,
 
     /// <summary>It is restored, and not all other servers have answered.</summary>
     AwaitsAnswers,
 
-    /// <summary>It is restored, and tells the target so as the last step before the election.</summary>
+    /// <summary>
+    /// It is restored, and records that in the backup target as the last step before the election.
+    /// </summary>
     TellsTarget,
 
     OldClusterRuns,
@@ -64,20 +72,22 @@ internal enum StartReason
     /// <summary>The target has backups, and the server has entries that are not from there.</summary>
     HasOtherData,
 
-    /// <summary>Of the node's empty groups, the target has backups of some, and not of others.</summary>
+    /// <summary>The target has backups of some of the node's empty groups, but not of all.</summary>
     GroupIsMissing,
 
     RestoreIsOff,
 
     SourceIsForeign,
 
-    /// <summary>Not all servers have answered as empty, or another one has the first id.</summary>
+    /// <summary>
+    /// Not all servers have reported that they are empty, or another server has the lowest id.
+    /// </summary>
     AwaitsFirstServer,
 
     IsFirstOfEmptyServers,
 
     RestoreHasFailed,
 
-    /// <summary>The settings require a restore, and the target has nothing of the group.</summary>
+    /// <summary>The settings require a restore, but the target has no backups of the group.</summary>
     BackupsAreMissing,
 }

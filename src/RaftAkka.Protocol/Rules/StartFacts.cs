@@ -15,7 +15,7 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
     /// <summary>Whether the server has run long enough to hear a leader.</summary>
     public bool HasListened { get; init; }
 
-    /// <summary>Whether it has a list of first members, from its settings or from <c>init</c>.</summary>
+    /// <summary>Whether it has a bootstrap member list, from its settings or from <c>init</c>.</summary>
     public bool HasList { get; init; }
 
     /// <summary>
@@ -24,29 +24,34 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
     public bool LacksPermit { get; init; }
 
     /// <summary>
-    /// The recent answer of each other server, or null for a silent one. Null until discovery has a result.
+    /// Each other server's recent answer, or null if it has not responded. The list is null until discovery
+    /// has a result.
     /// </summary>
     public IReadOnlyList<JoinAnswer?>? Answers { get; init; }
 
-    /// <summary>Whether a server of the cluster that wrote the restored backups has just written.</summary>
+    /// <summary>
+    /// Whether a server of the cluster that wrote the restored backups has just sent a message.
+    /// </summary>
     public bool HearsOldCluster { get; init; }
 
-    /// <summary>Whether its restore replaces a cluster, and the target does not know that yet.</summary>
+    /// <summary>
+    /// Whether its restore replaces a cluster, and that is not yet recorded in the backup target.
+    /// </summary>
     public bool MustTellTarget { get; init; }
 
     public TargetState Target { get; init; }
 
     /// <summary>
-    /// The node's other groups with the same target, as of the same listing. Those that are like this group
-    /// in having backups may be left out.
+    /// The node's other groups with the same target, from the same listing. A group may be omitted if it and
+    /// this group both have backups, or both have none.
     /// </summary>
     public IReadOnlyList<SiblingFacts> Siblings { get; init; } = [];
 
     public RestoreSetting Restore { get; init; }
 
     /// <summary>
-    /// Whether the backups are known to be of a cluster that the settings name neither as the server's own,
-    /// nor as the source of its restore.
+    /// Whether the backups are known to come from a cluster that is, according to the settings, neither the
+    /// server's own nor the source of its restore.
     /// </summary>
     public bool IsSourceForeign { get; init; }
 
@@ -56,7 +61,7 @@ internal sealed record StartFacts(ServerId Id, OwnLog Log, PeerSetting Peers)
 
 /// <summary>Another group of a server's node.</summary>
 /// <param name="Group">Its name.</param>
-/// <param name="HasBackups">Whether the target has anything of it.</param>
+/// <param name="HasBackups">Whether the target has any backups of it.</param>
 /// <param name="HasLog">Whether its server on this node has entries.</param>
 internal readonly record struct SiblingFacts(GroupName Group, bool HasBackups, bool HasLog);
 
@@ -65,13 +70,17 @@ internal enum OwnLog
 {
     Empty,
 
-    /// <summary>A whole restore from a backup target, with which no cluster was founded yet.</summary>
+    /// <summary>
+    /// A complete restore from a backup target, from which no cluster has been bootstrapped yet.
+    /// </summary>
     Restored,
 
-    /// <summary>Entries without members: a restored file, or a part of what a leader has sent.</summary>
+    /// <summary>
+    /// Entries without a configuration: a restored file, or part of what a leader has sent.
+    /// </summary>
     Other,
 
-    /// <summary>The members of a cluster.</summary>
+    /// <summary>A cluster's configuration.</summary>
     OfCluster,
 }
 
@@ -84,7 +93,7 @@ internal enum PeerSetting
     /// <summary>They name none, but this may be the first server of a cluster that has grown since.</summary>
     OnlyItself,
 
-    /// <summary><c>raft.members</c>, which is also the list of first members.</summary>
+    /// <summary><c>raft.members</c>, which is also the bootstrap member list.</summary>
     Members,
 
     /// <summary><c>raft.servers</c>, with fixed addresses.</summary>
@@ -102,7 +111,7 @@ internal enum ClusterNews
     /// <summary>Its old data, <c>raft.join</c>, or an answer shows that a cluster exists.</summary>
     Exists,
 
-    /// <summary>A cluster has written to it, as it only does to its members.</summary>
+    /// <summary>A cluster has sent it messages that a cluster only sends to its members.</summary>
     HasWritten,
 }
 
@@ -125,9 +134,13 @@ internal enum RestoreSetting
 {
     Off,
 
-    /// <summary><c>latest</c>, which may be on from a cluster's first start.</summary>
+    /// <summary>
+    /// <c>latest</c>: restore if there are backups. It may be set from a cluster's first start.
+    /// </summary>
     IfBackedUp,
 
-    /// <summary>A time, or an application that forbids an empty cluster. No first start has that.</summary>
+    /// <summary>
+    /// A restore time is set, or the application forbids an empty cluster, so this cannot be a first start.
+    /// </summary>
     Required,
 }

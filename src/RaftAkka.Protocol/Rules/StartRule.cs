@@ -1,14 +1,14 @@
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>
-/// What a server does while its log has no members. The server asks again with new facts until it has them.
-/// Deviation: the paper assumes that a server never loses its disk.
+/// Decides what a server does while its log has no configuration. The server calls it again with new facts
+/// until its log has one. Deviation: the paper assumes that a server never loses its disk.
 /// </summary>
 /// <remarks>
 /// The first election needs the votes of all servers. So one server that sees backups prevents an empty
-/// cluster. Only the server with the first id restores, and only while all others answer as empty. It then
-/// has the longest log, wins the first election, and sends its state to the others. So there is one state,
-/// whatever each server sees in the target.
+/// cluster. Only the server with the lowest id restores, and only while all others report that they are
+/// empty. It then has the longest log, wins the first election, and sends its state to the others. So all
+/// servers get the same state, whatever each of them sees in the backup target.
 /// </remarks>
 internal static class StartRule
 {
@@ -22,15 +22,17 @@ internal static class StartRule
 
     /// <summary>
     /// The node's other empty groups that have backups while this one has none, or the reverse. Backups of
-    /// any group prove that this is no first start. A group with a log proves nothing: the groups of a first
-    /// start begin one after the other, an application may add a group, and an operator may restore just one.
+    /// any group prove that this is not a first start. A group with a log proves nothing: at a first start
+    /// the groups start one after another, an application may add a group, and an operator may restore just
+    /// one.
     /// </summary>
     public static IEnumerable<SiblingFacts> UnlikeSiblings(StartFacts facts) => facts.Siblings
         .Where(other => !other.HasLog && other.HasBackups != (facts.Target == TargetState.HasBackups));
 
-    // Once the target is told, it refuses "latest". So a restore that is given up earlier leaves no trace.
-    // News of a cluster is no reason to give up: raft.join counts as such news, and the server may then still
-    // win the first election. A server that has seen the members of a cluster has dropped its list.
+    // Once the restore is recorded in the target, the target rejects "latest". So record it last, and a
+    // restore that is abandoned earlier leaves no trace. ClusterNews is no reason to abandon it: raft.join
+    // counts as such news, and the server may then still win the first election. A server that has seen an
+    // existing cluster's members has dropped its bootstrap member list, so HasList covers that case.
     private static StartDecision BeforeTelling(StartFacts facts) =>
         facts.HearsOldCluster || !facts.HasList ? AfterRestore(facts)
         : facts.Answers?.All(answer => answer is not null) != true ? Wait(StartReason.AwaitsAnswers)
@@ -41,13 +43,15 @@ internal static class StartRule
         { HearsOldCluster: true } => Wait(StartReason.OldClusterRuns),
         { News: not ClusterNews.None } => Join(StartReason.KnowsCluster),
 
-        // Never from DNS records: two restored servers that each see a part of them would found two clusters.
+        // Never bootstrap from DNS records: two restored servers that each see only some of the records would
+        // form two clusters.
         { Peers: PeerSetting.Servers } => new(StartAction.Bootstrap, StartReason.IsRestored),
         _ => ByList(facts),
     };
 
-    // A server that joins still takes part in a first election, because that is a released use of raft.join.
-    // The votes of the others then prevent a second cluster. A server that needs no votes has no such guard.
+    // A joining server still takes part in a first election, because released versions allow that use of
+    // raft.join. The other servers' votes then prevent a second cluster. A server that needs no votes lacks
+    // that protection, so it first listens for an existing cluster.
     private static StartDecision WithoutState(StartFacts facts)
     {
         var ofBackups = BesideBackups(facts);
@@ -69,7 +73,8 @@ internal static class StartRule
             MayCampaign = ofBackups is null && !yields && !listens && !awaitsInit,
             MayElectEmpty = ofBackups is null,
 
-            // A mount or a copy may fill the target late, and an operator may mend it after a refusal.
+            // Keep listing the target: a mount or a copy may fill it late, and an operator may fix it after a
+            // refusal.
             ListsTarget = facts.Target is TargetState.Unknown or TargetState.Empty
                 || decision.Action == StartAction.Refuse,
         };
@@ -102,7 +107,7 @@ internal static class StartRule
     private static bool IsAnotherRestored(StartFacts facts) =>
         facts.Answers?.Any(answer => answer is { IsRestored: true }) == true;
 
-    // An answer that shows a cluster or a restore has ended the rule before it gets here.
+    // No need to check for answers that show a cluster or a restore: WithoutState gives those precedence.
     private static bool IsFirstOfEmptyServers(StartFacts facts) =>
         facts is { IsSpare: false, Answers: { } answers } && answers.All(answer =>
             answer is not null && (answer.IsSpare || answer.Header.Sender.CompareTo(facts.Id) >= 0));

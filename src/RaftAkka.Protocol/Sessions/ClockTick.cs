@@ -15,8 +15,8 @@ namespace RaftAkka.Protocol.Sessions;
 ///        17  u32  number of renewed sessions; for each, sorted by id:
 ///                 i64  the index of the entry that registered the session
 /// </code>
-/// The index is sufficient, because a leader only renews sessions that its machine knows with index and
-/// token, and the entry is in the same log as the registration.
+/// The index identifies a session without its token, because a leader only renews sessions whose index and
+/// token its state machine knows, and the tick is in the same log as the registration.
 /// </summary>
 internal sealed class ClockTick
 {
@@ -33,7 +33,7 @@ internal sealed class ClockTick
 
     /// <summary>
     /// The cluster time in whole milliseconds: the time that leaders have measured since the cluster started.
-    /// It is unrelated to the calendar, and stops while there is no leader.
+    /// It is unrelated to wall-clock time, and stops while there is no leader.
     /// </summary>
     public TimeSpan Time { get; }
 

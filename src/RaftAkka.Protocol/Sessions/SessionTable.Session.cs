@@ -14,7 +14,9 @@ internal sealed partial class SessionTable
         /// <summary>The unacknowledged results.</summary>
         public PendingResults Results { get; } = results;
 
-        /// <summary>This session if the writer may change it; otherwise a copy.</summary>
+        /// <summary>
+        /// Copy-on-write: returns this session if the given writer owns it, and otherwise a copy.
+        /// </summary>
         public Session WritableBy(object other) => ReferenceEquals(writer, other)
             ? this
             : new Session(Id, Owner, other, Acknowledged, new PendingResults(Results));

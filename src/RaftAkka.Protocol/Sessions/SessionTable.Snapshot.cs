@@ -15,7 +15,7 @@ namespace RaftAkka.Protocol.Sessions;
 ///                 u8   length of its owner
 ///                      owner, in ASCII
 ///                 i64  the cluster time until which it was active, in milliseconds; -1 if it was used after
-/// the last tick
+///                      the last tick
 ///                 i64  acknowledged: the client has the results of all commands up to this number
 ///                 u32  number of unacknowledged results; for each, sorted by number:
 ///                      i64  sequence number

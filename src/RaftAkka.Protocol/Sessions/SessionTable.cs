@@ -108,7 +108,8 @@ internal sealed partial class SessionTable
 
     /// <summary>
     /// Applies the batch of a log entry with the limits of the release that logged it, so that a replay has
-    /// the effects that clients were told. Only aed9852 logged batches with neither a time nor a token.
+    /// the effects that were reported to clients. Only the first release (commit aed9852) logged batches with
+    /// neither a time nor a token.
     /// </summary>
     /// <returns>The results of all commands, in order; none unless <paramref name="isAwaited"/>.</returns>
     internal CommandResult[] Apply(LogEntry entry, CommandBatch batch, IStateMachine machine, bool isAwaited)
@@ -183,7 +184,7 @@ internal sealed partial class SessionTable
         foreach (var index in tick.Renewed)
             if (_sessions.TryGetValue(index.Value, out var renewed)) Use(renewed);
 
-        // They are at the end of the list, because using a session moves it there.
+        // The sessions used since the last tick are at the end of the list, because Use moves them there.
         for (var node = _byUse.Last; node is { Value.LastActive: null }; node = node.Previous)
             node.ValueRef.LastActive = Time;
 
@@ -226,8 +227,8 @@ internal sealed partial class SessionTable
         owner.ResultBytes += bytes;
     }
 
-    // Among owners with the same highest number, it takes the one with the least recently used session. The
-    // order of use is the same on all servers, also after a restore.
+    // Among owners tied for the most sessions, picks the one with the least recently used session. The order
+    // of use is the same on all servers, even after a restore from a snapshot.
     private LinkedListNode<Place> LeastRecentlyUsedOfGreatestOwner()
     {
         var node = _byUse.First!;

@@ -4,9 +4,9 @@ namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
 /// Requests a backup from a server's <c>sessions</c> actor: a snapshot that contains everything acknowledged
-/// before. Answered with <see cref="BackupOpened"/> once the snapshot is durable, which takes as long as the
-/// state is large, or with <see cref="ClientRefused"/>. A duplicate gets the same answer, with the same
-/// backup.
+/// before the request. Answered with <see cref="BackupOpened"/> once the snapshot is durable, which takes
+/// longer for a larger state, or with <see cref="ClientRefused"/>. A duplicate gets the same answer, with the
+/// same backup.
 /// </summary>
 /// <param name="Cluster">
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
@@ -19,7 +19,9 @@ internal sealed record OpenBackup(ClusterId Cluster, GroupName Group) : ICluster
     /// </summary>
     public string Identity { get; init; } = "";
 
-    /// <summary>Whether the server's own state will do, without a leader. Never on the wire.</summary>
+    /// <summary>
+    /// Whether a possibly stale local state is acceptable, so no leader is needed. Never on the wire.
+    /// </summary>
     internal bool MayLag { get; init; }
 }
 

@@ -30,10 +30,14 @@ public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientRe
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SendCommands(long Batch, ReadOnlyMemory<byte> Payload) : IClientRequest
 {
-    /// <summary>The unanswered urgent batches that a client may have, beside its other requests.</summary>
+    /// <summary>
+    /// The maximum number of unanswered urgent batches per client, on top of its other requests.
+    /// </summary>
     internal const int UrgentInFlightMax = 2;
 
-    /// <summary>Whether the commands may use the room that a busy server reserves for the renewals of leases.</summary>
+    /// <summary>
+    /// Whether the commands may use the capacity that a busy server reserves for lease renewals.
+    /// </summary>
     internal bool IsUrgent { get; init; }
 
     /// <summary>
@@ -56,8 +60,8 @@ public sealed record SendQueries(
     : IClientRequest
 {
     /// <summary>
-    /// Whether the server may wait for something new before it answers, at most <see cref="ILongPolling.TimeMax"/>. The first
-    /// query is then the only one that is answered.
+    /// Whether the server may wait for a change before it answers, for at most
+    /// <see cref="ILongPolling.TimeMax"/>. Only the first query is answered then.
     /// </summary>
     public bool IsLongPoll { get; init; }
 
@@ -68,8 +72,8 @@ public sealed record SendQueries(
     internal int AnswerPartBytes { get; init; }
 
     /// <summary>
-    /// Whether the client has sent <see cref="AskTerm"/> to followers for this try. The leader may then answer
-    /// without a round: see <see cref="BatchResults.Quorum"/>.
+    /// Whether the client has sent <see cref="AskTerm"/> to followers for this attempt. The leader may then
+    /// answer without a heartbeat round: see <see cref="BatchResults.Quorum"/>.
     /// </summary>
     internal bool HasWitnesses { get; init; }
 
@@ -92,8 +96,9 @@ public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Resul
     internal bool Continues { get; init; }
 
     /// <summary>
-    /// The servers that must confirm these results before the client uses them; null if none must. Each part
-    /// of an answer has it. Only after <see cref="SendQueries.HasWitnesses"/>.
+    /// The servers whose majority must confirm these results before the client uses them; null if no
+    /// confirmation is needed. Set in each part of an answer, and only with
+    /// <see cref="SendQueries.HasWitnesses"/>.
     /// </summary>
     internal ReadQuorum? Quorum { get; init; }
 }

@@ -48,7 +48,7 @@ public sealed record ConnectClient(ClusterId Cluster, GroupName Group, string Cl
     /// </summary>
     public bool IsExternal { get; init; }
 
-    /// <summary>The client's release. Releases up to 0.8.0 do not tell it.</summary>
+    /// <summary>The client's release. Releases up to 0.8.0 do not send it.</summary>
     internal ReleaseLevel Release { get; init; }
 }
 
@@ -70,10 +70,12 @@ public sealed record ClientConnected(
     /// <summary>Whether the server takes <see cref="AskTerm"/> and <see cref="SendQueries.HasWitnesses"/>.</summary>
     internal bool SupportsWitnesses { get; init; }
 
-    /// <summary>The name of a typed machine's type of commands. Null for others.</summary>
+    /// <summary>The name of a typed state machine's command type; null for other state machines.</summary>
     internal string? CommandType { get; init; }
 
-    /// <summary>As <see cref="KeepAliveReply.InProgress"/>. A client that returns does not send these again.</summary>
+    /// <summary>
+    /// As <see cref="KeepAliveReply.InProgress"/>. A reconnecting client does not resend these.
+    /// </summary>
     internal IReadOnlyList<long> InProgress { get; init; } = [];
 }
 

@@ -20,15 +20,19 @@ internal sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterR
     /// <summary>The URL of the endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
     internal string EndpointUrl { get; init; } = "";
 
-    /// <summary>The problems of the server's host, which that actor also sets. Not on the wire.</summary>
+    /// <summary>
+    /// The problems of the server's host. Set by the <c>sessions</c> actor; not on the wire.
+    /// </summary>
     internal IReadOnlyList<string> HostProblems { get; init; } = [];
 
-    /// <summary>The groups at the server's address, which that actor also sets. Not on the wire.</summary>
+    /// <summary>
+    /// The groups at the server's address. Set by the <c>sessions</c> actor; not on the wire.
+    /// </summary>
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 
     /// <summary>
-    /// The host of a connected client of an earlier release, which that actor also sets; null if there is
-    /// none. Not on the wire.
+    /// The host of a connected client of an earlier release; null if there is none. Set by the
+    /// <c>sessions</c> actor; not on the wire.
     /// </summary>
     internal string? OldClient { get; init; }
 }
@@ -36,7 +40,7 @@ internal sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterR
 /// <summary>Whether a journal has adopted the feature level of its leader's release.</summary>
 /// <param name="Level">That level.</param>
 /// <param name="IsAdopted">Whether the state has it, which prevents a downgrade.</param>
-/// <param name="Obstacle">Who holds it up, and what to do; empty if nobody does.</param>
+/// <param name="Obstacle">What blocks the adoption, and what to do; empty if nothing does.</param>
 internal sealed record LevelStatus(byte Level, bool IsAdopted, string Obstacle);
 
 /// <summary>The status of a server.</summary>
@@ -87,18 +91,20 @@ public sealed record ServerStatus(
     public HealingStep Healing { get; init; }
 
     /// <summary>
-    /// How many servers may stop, whichever they are, if the followers hear each other. Null if the server does
-    /// not lead, or if a write may fail even now.
+    /// How many arbitrary servers may stop, assuming that the followers can reach each other. Null if this
+    /// server is not the leader, or if a write may fail even now.
     /// </summary>
     public int? FailuresTolerated { get; init; }
 
     /// <summary>
-    /// The last moment to which the cluster's backups can restore it, as far as the server knows. Null without
-    /// such a moment, or without a backup target. A follower learns of it later than the leader.
+    /// The latest point in time to which the cluster's backups can restore it, as far as the server knows.
+    /// Null if there is none, or no backup target. A follower learns of it later than the leader.
     /// </summary>
     public DateTimeOffset? LastRestorable { get; init; }
 
-    /// <summary>That moment's position, as a restore takes it; empty if it is unknown.</summary>
+    /// <summary>
+    /// That restore point's position, in the form that a restore accepts; empty if it is unknown.
+    /// </summary>
     internal string BackupPosition { get; init; } = "";
 
     /// <summary>
@@ -106,7 +112,7 @@ public sealed record ServerStatus(
     /// </summary>
     public DateTimeOffset? LastFullBackup { get; init; }
 
-    /// <summary>Whether the server is a replica that may take over from a silent voter.</summary>
+    /// <summary>Whether the server is a replica that may take over from an unresponsive voter.</summary>
     public bool IsSpare { get; init; }
 
     /// <summary>The random id that tells this cluster from others with its name; null if it is not known.</summary>
@@ -115,25 +121,32 @@ public sealed record ServerStatus(
     /// <summary>The address in the server's settings.</summary>
     internal string Address { get; init; } = "";
 
-    /// <summary>The server's calendar time. Null without a backup target.</summary>
+    /// <summary>The server's wall-clock time. Null without a backup target.</summary>
     internal DateTimeOffset? Clock { get; init; }
 
-    /// <summary>Without it, a client of 0.8.0 sends no <see cref="OrderFullBackup"/>.</summary>
+    /// <summary>
+    /// Whether the server accepts <see cref="OrderFullBackup"/>. A 0.8.0 client sends that request only if
+    /// this is set.
+    /// </summary>
     internal bool TakesBackupOrders { get; init; }
 
-    /// <summary>The members that have long left the server's probes unanswered.</summary>
+    /// <summary>The members that have not answered the server's probes for a long time.</summary>
     internal IReadOnlyList<ServerId> Unheard { get; init; } = [];
 
-    /// <summary>Whether the server holds committed writes that a leader contradicts.</summary>
+    /// <summary>Whether the server has committed entries that differ from a leader's log.</summary>
     internal bool IsContradicted { get; init; }
 
-    /// <summary>Whether its state machine does not know a committed command.</summary>
+    /// <summary>
+    /// Whether the state machine is suspended because it does not recognize a committed command.
+    /// </summary>
     internal bool IsSuspended { get; init; }
 
-    /// <summary>The groups whose servers run at this address, or have run there, with this one.</summary>
+    /// <summary>The groups whose servers run or have run at this address, including this group.</summary>
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 
-    /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
+    /// <summary>
+    /// The URL at which the server serves another protocol, such as etcd's; empty if there is none.
+    /// </summary>
     internal string EndpointUrl { get; init; } = "";
 
     /// <summary>Null unless the server leads a journal.</summary>
@@ -144,17 +157,17 @@ public sealed record ServerStatus(
     /// <summary>A release level that all members have. An endpoint of 0.8.0 waits for it.</summary>
     internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.V080;
 
-    /// <summary>Whether the status proves a release before 0.8.0.</summary>
+    /// <summary>Whether the status shows that the server runs a release before 0.8.0.</summary>
     internal bool IsOfOldRelease => Release < ReleaseLevel.V080 || OldReleases.Include(Version);
 }
 
 /// <summary>How far a server is with joining or with a repair. The numbers are part of the wire format.</summary>
 public enum HealingStep : byte
 {
-    /// <summary>It needs neither, or its release does not tell.</summary>
+    /// <summary>It is neither joining nor being repaired, or its release does not report the step.</summary>
     None = 0,
 
-    /// <summary>It belongs to no cluster, and waits until it finds one or one is founded.</summary>
+    /// <summary>It belongs to no cluster, and waits until it finds one or one is bootstrapped.</summary>
     Searching = 1,
 
     /// <summary>It waits until the leader gives it a new identity. Its data is unchanged.</summary>

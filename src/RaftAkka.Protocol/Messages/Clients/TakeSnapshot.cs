@@ -12,8 +12,8 @@ namespace RaftAkka.Protocol.Messages.Clients;
 internal sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClusterRequest
 {
     /// <summary>
-    /// Asks for one step of a purge instead: of all data that entries up to this one have deleted. The client
-    /// repeats the request until the server is done.
+    /// If set, requests one step of a purge instead of a snapshot. The purge covers all data deleted by
+    /// entries up to this index. The client repeats the request until the server is done.
     /// </summary>
     internal LogIndex? PurgesThrough { get; init; }
 }
@@ -24,6 +24,9 @@ internal sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClust
 /// <param name="Problem">Why the snapshot failed, for the user; empty if it succeeded.</param>
 internal sealed record SnapshotTaken(ServerId Server, LogIndex Index, string Problem) : IClientReply
 {
-    /// <summary>Whether a purge is done; the index is then the applied one. Null if it was no purge.</summary>
+    /// <summary>
+    /// Whether the purge is done; null if no purge was requested. For a purge, <c>Index</c> is the last
+    /// applied index.
+    /// </summary>
     internal bool? IsPurged { get; init; }
 }

@@ -10,9 +10,11 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// <param name="Batch">The number of the attempt at the leader.</param>
 internal sealed record AskTerm(long Batch) : IClientRequest;
 
-/// <summary>A server's term and disk at a moment after the question was sent.</summary>
+/// <summary>A server's term and disk id, read after the client sent its <c>AskTerm</c>.</summary>
 /// <param name="Batch">The number in the question. The reply proves nothing for any other attempt.</param>
 /// <param name="Server">The answering server.</param>
-/// <param name="Term">Its term; 0 if it has not recovered its log, is refused, or leads.</param>
+/// <param name="Term">
+/// Its term; 0 if it has not recovered its log, is refused by the cluster, or is the leader.
+/// </param>
 /// <param name="Disk">The disk with its log.</param>
 internal sealed record TermReply(long Batch, ServerId Server, Term Term, DiskId Disk) : IClientReply;

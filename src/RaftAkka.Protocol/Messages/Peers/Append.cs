@@ -25,23 +25,26 @@ internal sealed record AppendEntries(
     public bool IsAnnouncement { get; init; }
 
     /// <summary>
-    /// The memory limit that the leader plans for the state machine, which the next leader assumes for members
-    /// that are down. 0 for none, and 1 if the leader does not know yet. Announcements leave it out.
+    /// The memory limit that the leader has chosen for the state machine. The next leader assumes it for
+    /// members that are down. 0 for none, and 1 if the leader does not know yet. Announcements omit it.
     /// </summary>
     internal long MemoryLimit { get; init; }
 
-    /// <summary>Likewise the feature level that all members are known to have.</summary>
+    /// <summary>
+    /// The feature level that all members are known to have, passed on like the memory limit.
+    /// </summary>
     internal byte SharedLevel { get; init; }
 
     /// <summary>
-    /// A release level that all members have. Without it, a follower of 0.8.0 takes them for older ones.
+    /// A release level that all members have. Without it, a 0.8.0 follower assumes that they run older
+    /// releases.
     /// </summary>
     internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.V080;
 
     /// <summary>
-    /// The <see cref="Rules.LogTerms.Outline"/> of the leader's log, for a follower whose log it has not
-    /// matched yet; otherwise empty. Without it, neither a heartbeat nor a snapshot may show that the
-    /// leader lacks the follower's committed entries.
+    /// The <see cref="Rules.LogTerms.Outline"/> of the leader's log, for a follower whose log the leader has
+    /// not matched yet; otherwise empty. It lets the follower detect that the leader lacks its committed
+    /// entries, which a heartbeat or a snapshot alone may not reveal.
     /// </summary>
     internal IReadOnlyList<EntryId> Outline { get; init; } = [];
 
@@ -69,8 +72,8 @@ internal sealed record AppendAccepted(
     MessageHeader Header, LogIndex Matched, ReadRound Round, long LeaseMilliseconds = 0) : IPeerMessage
 {
     /// <summary>
-    /// The last entry that the follower's state machine has applied, by which a leader finds a successor whose state machine
-    /// works. 0 if the follower's release does not tell.
+    /// The last entry that the follower's state machine has applied. The leader uses it to find a successor
+    /// with a working state machine. 0 if the follower's release does not send it.
     /// </summary>
     public LogIndex Applied { get; init; }
 
@@ -80,10 +83,10 @@ internal sealed record AppendAccepted(
     /// <summary>The bytes of memory that the follower has for its state machine.</summary>
     internal long Capacity { get; init; }
 
-    /// <summary>The follower's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 if it does not tell.</summary>
+    /// <summary>The follower's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 if not reported.</summary>
     internal byte FeatureLevel { get; init; }
 
-    /// <summary>The new data that the follower's disk takes after <see cref="Applied"/>.</summary>
+    /// <summary>How much new data the follower's disk can accept after <see cref="Applied"/>.</summary>
     internal DiskRoom Room { get; init; }
 
     /// <summary>
@@ -98,7 +101,7 @@ internal sealed record AppendAccepted(
     /// <summary>Why an outvoted follower asks for a snapshot.</summary>
     internal RepairNeed Need { get; init; }
 
-    /// <summary>Whether the follower's settings let it take over from a silent voter.</summary>
+    /// <summary>Whether the follower's settings let it take over from an unresponsive voter.</summary>
     internal bool IsSpare { get; init; }
 
     /// <summary>What the follower could do for the cluster if other servers failed.</summary>
@@ -107,7 +110,7 @@ internal sealed record AppendAccepted(
     /// <summary>Whether clients wait for the follower's state, so that it needs each commit index at once.</summary>
     internal bool WantsCommits { get; init; }
 
-    /// <summary>The follower's calendar time; null without backups.</summary>
+    /// <summary>The follower's wall-clock time; null without backups.</summary>
     internal DateTimeOffset? Clock { get; init; }
 }
 

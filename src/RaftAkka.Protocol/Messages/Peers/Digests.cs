@@ -19,7 +19,7 @@ internal sealed record DigestReply(MessageHeader Header, long Round, Digest Dige
 /// <param name="Header">Contains the leader's term.</param>
 /// <param name="Round">The number of the comparison within the term.</param>
 /// <param name="State">The verdict.</param>
-/// <param name="Remark">Whom the follower differs from, or why it was not compared.</param>
+/// <param name="Remark">Which servers the follower's state differs from, or why it was not compared.</param>
 /// <param name="IsConfirmed">Whether enough servers agree that a copied state may outvote others.</param>
 internal sealed record DigestVerdict(
     MessageHeader Header, long Round, ReplicaState State, string Remark, bool IsConfirmed) : IPeerMessage;
@@ -27,7 +27,7 @@ internal sealed record DigestVerdict(
 /// <summary>The digest of a server's state, or why there is none.</summary>
 internal sealed record Digest
 {
-    /// <summary>A hash of the name of the format. Digests of different formats prove nothing.</summary>
+    /// <summary>A hash of the format's name. Digests of different formats cannot be compared.</summary>
     public string Format { get; init; } = "";
 
     /// <summary>The hash of the state's bytes; empty if there is a <see cref="Problem"/>.</summary>

@@ -43,8 +43,8 @@ internal sealed record InstallSnapshot(
 internal sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage
 {
     /// <summary>
-    /// Whether the follower stores the files of a checkpoint. Without this, an answer to such a chunk asks
-    /// for the state's keys instead.
+    /// Whether the follower supports receiving a checkpoint's files. If false, a reply to such a chunk asks
+    /// the leader to send the state's keys instead.
     /// </summary>
     internal bool TakesFiles { get; init; }
 }

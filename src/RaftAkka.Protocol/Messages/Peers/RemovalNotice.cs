@@ -15,8 +15,8 @@ internal sealed record RemovalNotice(MessageHeader Header) : IPeerMessage
     public ClusterView? View { get; init; }
 
     /// <summary>
-    /// Set for a voter that the sender never knew, and so has not removed by its id. The notice then holds
-    /// only if this recovery is later than the receiver's own.
+    /// Set if the receiver is a voter that the sender never knew, and so did not remove by id. The notice
+    /// then applies only if this forced recovery is later than the last one that the receiver knows.
     /// </summary>
     internal RecoveryMark Recovery { get; init; }
 }

@@ -29,10 +29,11 @@ internal sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMess
 {
     /// <summary>
     /// From a doubtful voter that has voted for the candidate: the last term whose entries it may have lost.
-    /// Otherwise 0. Such a voter sets <see cref="Granted"/> only if the candidate's log covers the doubt.
+    /// Otherwise 0. Such a voter sets <see cref="Granted"/> only if the candidate's log is at least as up to
+    /// date as anything that the voter may have lost.
     /// </summary>
     internal Term Doubt { get; init; }
 
-    /// <summary>Whether the voter has voted for the candidate, with or without a doubt.</summary>
+    /// <summary>Whether the voter has voted for the candidate, whether or not it is doubtful.</summary>
     internal bool Supports => Granted || Doubt != Term.Zero;
 }
