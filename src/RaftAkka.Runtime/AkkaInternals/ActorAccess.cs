@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace RaftAkka.AkkaInternals;
 
-/// <summary>What the reference of a local or remote actor can do besides <c>Tell</c>.</summary>
+/// <summary>Operations on a local or remote actor reference that <c>IActorRef</c> does not expose.</summary>
 internal static class ActorAccess
 {
     /// <summary>False for a class that only implements <see cref="IActorRef"/>, such as a mock.</summary>

@@ -5,7 +5,9 @@ using Akka.Event;
 
 namespace RaftAkka.Dispatch;
 
-/// <summary>A scheduler that reduces all of Akka's methods to one.</summary>
+/// <summary>
+/// A base scheduler that routes all of Akka's scheduling methods to one <c>Schedule</c> method.
+/// </summary>
 internal abstract class ActionScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log)
 {
     /// <summary>Runs an action after a delay, and then at an interval if there is one.</summary>
