@@ -16,7 +16,7 @@ namespace RaftAkka.Etcd.Http;
 /// <param name="gateway">The JSON gateway.</param>
 internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGateway gateway)
 {
-    // What an HTTP stream and a call take, without their messages.
+    // The memory that an HTTP stream and its call use, excluding their messages.
     private const int CallBytes = 8 * 1024;
     private const int LastingCallBytes = 16 * 1024;
 
@@ -52,13 +52,13 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             request.ContentType?.StartsWith(GrpcResponses.ContentType, StringComparison.Ordinal) is true;
         if (!isGrpc && StatusPages.Has(path))
         {
-            // A page has no budget, and may wait for the cluster.
+            // A status page has no memory budget and may wait for the cluster, so drop its headers now.
             if (HttpProtocol.IsHttp2(request.Protocol)) RequestHeads.Drop(context, headBytes);
             return _pages.AnswerAsync(path, context);
         }
 
-        // A browser sends this header with every POST, even if the page's own host name leads here. Programs
-        // send it with the GET of a WebSocket, which is refused below.
+        // Reject calls from web pages. A browser sends Origin with every POST, even if the page's own host
+        // name resolves to this server. Programs send it with a WebSocket's GET, which is rejected below.
         if (request.Headers.Origin.Count > 0 && (isGrpc || !HttpMethods.IsGet(request.Method)))
             return Refuse(context, isGrpc, FromBrowser);
         if ((isGrpc ? grpc.Find(path) : gateway.Find(path)) is not { } method)
@@ -122,7 +122,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
     private MemoryBudget BudgetOf(EtcdRoute route) =>
         route.Renews ? backend.Renewals : route.IsLasting ? backend.OpenStreams : backend.Memory;
 
-    // While other guests crowd their budget, each connection still has room for one login.
+    // While guests use over half of their shared budget, each connection still has room for one login.
     private MemoryBudget GuestBudgetOf(EtcdRoute route, HttpContext context) =>
         route.IsLasting ? backend.GuestStreams
         : backend.Guests.Used > backend.Guests.Max / 2
@@ -150,21 +150,23 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         method.Metrics.Started.Add();
         try
         {
-            // Also if the budget refuses the call. But until the endpoint is open, it may not know the users.
+            // Trust the connection even if the budget rejects the call. Skip this until the endpoint is open,
+            // because it may not know the users yet.
             if (backend.Opened.IsCompletedSuccessfully) TrustUnlessGuest(context, caller);
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + headBytes);
             if (needsRole) await EtcdRoutes.AdmitAsync(route, call);
             if (!caller.IsGuest) call.MoveTo(BudgetOf(route));
             TrustUnlessGuest(context, caller);
 
-            // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
+            // Lift the minimum data rate before the first read, because HTTP/2 measures the rate for all
+            // calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
                 rate.MinDataRate = null;
             await method.ServeAsync(context, call);
             if (isGrpc) GrpcResponses.End(context.Response, Status.DefaultSuccess);
 
-            // A large answer counts until the client has read it. A status in the headers must not be
-            // flushed, because it only counts if they end the stream.
+            // A large response stays charged to the budget until the client has read it. Do not flush a gRPC
+            // status that is in the headers: it is only valid if the headers end the stream.
             if (call.Held > 2 * LastingCallBytes && !route.IsDuplex
                 && (!isGrpc || context.Response.HasStarted))
                 await context.Response.BodyWriter.FlushAsync(call.Aborted).AsTask()
@@ -186,7 +188,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         }
         catch (Exception failure)
         {
-            // For the metrics. Kestrel refuses a broken request, and resets an answer that has begun.
+            // Only record the failure for the metrics. Kestrel itself rejects a malformed request, and resets
+            // a response that has started.
             call.Fail(failure is IOException ? EtcdErrors.Canceled
                 : EtcdErrors.From(failure) ?? backend.Unexpected(route.Name, failure));
             throw;

@@ -19,16 +19,16 @@ using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd.Http;
 
-/// <summary>Finds the protocol of connections, and what their certificates permit.</summary>
+/// <summary>Detects each connection's protocol, and the rights that its certificate grants.</summary>
 /// <param name="tls">The handshakes, and the rules if clients have certificates; null without TLS.</param>
-/// <param name="memory">The budget of the calls, whose size is also the limit of the connections.</param>
+/// <param name="memory">The memory budget for calls. Its size also limits the connections' memory.</param>
 /// <param name="warnings">The log for refused connections.</param>
 /// <param name="open">Closes the connections whose certificate loses its trust.</param>
 internal sealed class EtcdConnections(
     (TlsHandshakes Handshakes, AccessRules? Rules)? tls, MemoryBudget memory, RemoteWarnings warnings,
     OpenConnections open)
 {
-    // What a connection has for one call of a guest, beside the budget of all guests.
+    // Each connection's own budget for one guest call, in addition to the budget that all guests share.
     private const int LoginBytes = 16 * 1024;
 
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
@@ -47,7 +47,7 @@ internal sealed class EtcdConnections(
         kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Of;
         kestrel.AllowAlternateSchemes = true;   // A plain connection looks like one with TLS: see PlainHttp2.
 
-        // The methods limit each message, and the memory limits the number of calls.
+        // No body limit: the methods limit each message, and the memory budget limits the number of calls.
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromHours(2);
         kestrel.Limits.MinRequestBodyDataRate = RequestRateMin;
@@ -63,9 +63,10 @@ internal sealed class EtcdConnections(
         kestrel.Limits.Http2.MaxStreamsPerConnection =
             (int)Math.Min(10_000, MemoryPlan.ProcessHeap / (512 * 1024));
 
-        // Kestrel reopens a connection's window only as requests are read, so with a small one, a few streams
-        // that wait for their reader would stall all calls. With half of the limit of ConnectionBuffers,
-        // which counts the unread requests of all connections, one client's burst waits and is not closed.
+        // Kestrel reopens a connection's flow-control window only as requests are read, so with a small
+        // window, a few unread streams would stall all calls. ConnectionBuffers limits the unread requests of
+        // all connections. The window is half of that limit, so one client's burst waits instead of getting
+        // its connection closed.
         kestrel.Limits.Http2.InitialConnectionWindowSize = (int)Math.Clamp(memory.Max / 2, 1 << 19, 1 << 30);
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
@@ -155,7 +156,7 @@ internal sealed class EtcdConnections(
         HostOf(connection),
         $"etcd endpoint: refused a connection from {connection.RemoteEndPoint}: {reason}.");
 
-    // Without TLS nothing negotiates the protocol, but HTTP/2 begins with a word that is no method.
+    // Without TLS nothing negotiates the protocol, but HTTP/2 begins with "PRI", which is no HTTP/1 method.
     private static async Task DetectProtocolAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         bool isHttp2;
@@ -174,7 +175,7 @@ internal sealed class EtcdConnections(
         await (isHttp2 ? next(connection) : HalfClose.ServePlainAsync(connection, next));
     }
 
-    // Kestrel only chooses between the protocols by what TLS has negotiated.
+    // Fakes the TLS features, because Kestrel chooses the protocol only from what TLS has negotiated.
     private sealed class PlainHttp2 : ITlsApplicationProtocolFeature, ITlsConnectionFeature
     {
         public static readonly PlainHttp2 Instance = new();

@@ -9,15 +9,15 @@ using Google.Protobuf.Reflection;
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>
-/// Reads a message from JSON. It accepts what etcd 3.4 or 3.6 accepts, unless the meaning is in doubt.
-/// Protobuf's own parser reads every number as a double, which changes the ids of leases.
+/// Reads a message from JSON. It accepts what etcd 3.4 or 3.6 accepts, unless the input is ambiguous.
+/// Protobuf's own parser is not used, because it reads every number as a double, which rounds lease ids.
 /// </summary>
 internal static partial class JsonMessages
 {
-    // Lua writes 14 digits of a double, and other languages a few more.
+    // Floating-point numbers from here up may be rounded: Lua prints 14 digits, other languages a few more.
     private const long ExactDoubleLimit = 100_000_000_000_000;
 
-    /// <summary>Reads the object at which the reader stands. As in etcd, unknown names are ignored.</summary>
+    /// <summary>Reads the object at the reader's position. As in etcd, unknown names are ignored.</summary>
     /// <param name="json">The reader, which has the whole object.</param>
     /// <param name="type">The message's type.</param>
     /// <param name="onItem">Called before each message or item of a list is created.</param>
@@ -96,7 +96,7 @@ internal static partial class JsonMessages
                         : throw Mistake(field, "must have only numbers from 0 to 255"));
                 return ByteString.CopyFrom([.. bytes]);
 
-            // etcd 3.6 ignores a misspelt name, and so compares or sorts by something else.
+            // Reject a misspelt enum name. etcd 3.6 ignores it, and so compares or sorts by something else.
             case (FieldType.Enum, JsonTokenType.String):
                 return field.EnumType.FindValueByName(json.GetString())?.Number
                     ?? throw Mistake(field, $"is no value of {field.EnumType.Name}");
@@ -126,7 +126,8 @@ internal static partial class JsonMessages
             : number;
     }
 
-    // With either alphabet, with or without padding, and in lines. A space may once have been a plus.
+    // Accepts the standard or URL-safe alphabet, optional padding, and line breaks. Rejects spaces, because a
+    // space may be a plus sign that was URL-decoded.
     private static ByteString? FromBase64(string text)
     {
         if (text.ContainsAny(' ', '\t') || (text.ContainsAny('-', '_') && text.ContainsAny('+', '/')))

@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>
-/// Lets Kestrel read requests of HTTP/2 only as fast as the thread pool begins them. By itself, it builds a
-/// stream for every request that has arrived, and a burst fills the heap before a budget sees any of it.
+/// Lets Kestrel read HTTP/2 requests only as fast as the thread pool starts them. Otherwise Kestrel creates a
+/// stream for every request that has arrived, and a burst fills the heap before any memory budget applies.
 /// </summary>
 /// <param name="queue">Queues work behind Kestrel's requests.</param>
 internal sealed class RequestPace(Action<Action> queue)
@@ -19,18 +19,20 @@ internal sealed class RequestPace(Action<Action> queue)
     private SemaphoreSlim Places { get; } = new(QueuedMax);
 
     /// <summary>
-    /// Kestrel puts its requests into the pool's global queue. <see cref="PipeScheduler.ThreadPool"/> and
-    /// tasks use the thread's local queue, whose work overtakes them.
+    /// Queues work on the pool's global queue, as Kestrel does with requests.
+    /// <see cref="PipeScheduler.ThreadPool"/> and tasks use the thread's local queue, whose work would
+    /// overtake the requests.
     /// </summary>
     public static void QueueGlobally(Action work) =>
         ThreadPool.UnsafeQueueUserWorkItem(static run => run(), work, preferLocal: false);
 
-    /// <summary>The input of a connection, from the preface on.</summary>
+    /// <summary>Wraps a connection's input, which must start at the HTTP/2 preface.</summary>
     public PipeReader Apply(PipeReader input, Action onHeaders, Func<Task> beforeReset) =>
         new Reader(input, this, onHeaders, beforeReset);
 
-    // The pool's queue is in order, so places return when it has begun the requests of the turn before. With
-    // those that Kestrel has yet to queue, about twice as many requests as places may wait.
+    // The pool's queue is FIFO, so permits are released once the pool has started the previous batch of
+    // requests. Counting those that Kestrel has yet to queue, about twice as many requests as permits may
+    // wait.
     private void OnTaken()
     {
         if (Interlocked.Increment(ref _taken) % ReturnedAtOnce == 0)
@@ -46,13 +48,14 @@ internal sealed class RequestPace(Action<Action> queue)
 
         private ReadOnlySequence<byte> _unread;
 
-        // Where the first frame that has not passed yet begins, counted from the first unread byte.
+        // The offset of the first frame not yet passed to Kestrel, counted from the first unread byte.
         private long _passed = PrefaceBytes;
 
-        // The requests that have passed since Kestrel last took all. Each counts with the largest headers.
+        // The requests passed to Kestrel since it last consumed all passed bytes. They are limited because
+        // each is charged for the maximum header size.
         private int _requests;
 
-        // Whether a request has passed that may still wait in the pool's queue.
+        // Whether a request that was passed to Kestrel may still be in the pool's queue.
         private bool _mayBeQueued;
 
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -64,8 +67,9 @@ internal sealed class RequestPace(Action<Action> queue)
                 _unread = read.Buffer;
                 while (NextFrame() is var (length, type))
                 {
-                    // Kestrel skips a request that is reset in the queue. The endpoint could then not drop
-                    // its headers, and they would count against the connection's memory forever.
+                    // Delay the reset, because Kestrel skips a request that is reset while queued. The
+                    // endpoint could then not drop its headers, and they would be charged to the connection
+                    // forever.
                     if (type == ResetType && _mayBeQueued)
                     {
                         if (_passed > 0) return PassedPartOf(read);

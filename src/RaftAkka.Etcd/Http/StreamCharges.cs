@@ -7,16 +7,17 @@ namespace RaftAkka.Etcd.Http;
 /// connections together cannot fill the heap. A running call has its own budget. Thread-safe.
 /// </summary>
 /// <param name="memory">The connection's memory.</param>
-/// <param name="endedBytesMax">The most that the connection pays for ended calls.</param>
+/// <param name="endedBytesMax">The most bytes that the connection is charged for ended calls.</param>
 internal sealed class StreamCharges(ConnectionMemory memory, long endedBytesMax)
 {
-    // One stream without its head, as measured.
+    // The measured size of one stream, excluding its request line and headers.
     private const int StreamBytes = 6 * 1024;
 
-    // Refused headers are longer than their limit, and a letter takes two bytes.
+    // The charge for headers that the endpoint has not seen. Rejected headers exceed the size limit, and each
+    // character takes two bytes in memory.
     private const int UnseenHeadBytes = 5 * RequestHeads.SentBytesMax;
 
-    // Trailers, and a request that Kestrel refuses, never begin a call.
+    // Bounds the wait for a call to begin: trailers, and requests that Kestrel rejects, never begin one.
     private static readonly TimeSpan BeginTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
@@ -24,7 +25,7 @@ internal sealed class StreamCharges(ConnectionMemory memory, long endedBytesMax)
     private int _expectedCalls;
     private TaskCompletionSource? _allBegun;
 
-    /// <summary>Headers or trailers arrive. They count until the endpoint gets them, or for good.</summary>
+    /// <summary>Charges for arriving headers or trailers until the endpoint gets them, if ever.</summary>
     public void OnHeaders()
     {
         lock (_gate) _expectedCalls++;
@@ -47,7 +48,7 @@ internal sealed class StreamCharges(ConnectionMemory memory, long endedBytesMax)
 
     public void OnCallBegun(HttpContext context)
     {
-        // The endpoint can neither measure nor drop the head of a CONNECT.
+        // A CONNECT request stays charged, because the endpoint can neither measure nor drop its headers.
         if (!HttpMethods.IsConnect(context.Request.Method)) memory.Add(-UnseenHeadBytes);
         AddEnded(-StreamBytes);
         lock (_gate)
@@ -55,8 +56,9 @@ internal sealed class StreamCharges(ConnectionMemory memory, long endedBytesMax)
     }
 
     /// <summary>
-    /// A call counts until a new one replaces it, so a connection pays for the most calls that it has had
-    /// open at once. A request that its client has not finished is still open, and so counts once more.
+    /// An ended call stays charged until a new call replaces it, so a connection is charged for its peak
+    /// number of open calls. A request that its client has not finished is still open, and so is charged
+    /// twice.
     /// </summary>
     public void OnCallEnded(HttpContext context, long headBytes)
     {
@@ -67,7 +69,7 @@ internal sealed class StreamCharges(ConnectionMemory memory, long endedBytesMax)
         memory.AddUntilSent(context.Response.BodyWriter, StreamBytes + RequestHeads.Drop(context, headBytes));
     }
 
-    /// <summary>Forgets a part of the ended calls. Otherwise old bursts would close idle clients.</summary>
+    /// <summary>Decays the charge for ended calls, or old bursts would get idle clients closed.</summary>
     public void Fade() => AddEnded(-Interlocked.Read(ref _endedBytes) / 16);
 
     private void AddEnded(long bytes)

@@ -10,12 +10,12 @@ using RaftAkka.Wire;
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>
-/// Accepts and limits the connections of a web server. With Kestrel's own listener, a burst takes all file
-/// descriptors before a middleware can refuse it, and without a free one it retries in a busy loop.
+/// Accepts and limits the connections of a web server. With Kestrel's own listener, a burst uses up all file
+/// descriptors before a middleware can reject it, and Kestrel then retries the accept in a busy loop.
 /// </summary>
 /// <param name="Places">The limit for connections.</param>
-/// <param name="WhenFull">Describes that limit.</param>
-/// <param name="RefusalOf">Returns why a host's socket may not keep its descriptor, or null.</param>
+/// <param name="WhenFull">The reason to log when that limit is reached.</param>
+/// <param name="RefusalOf">Returns why a host's socket must be closed at once; null to accept it.</param>
 /// <param name="Warnings">The log for refused connections; null for none.</param>
 internal sealed record WebListeners(
     HostPlaces Places, string WhenFull, Func<Socket, IPAddress, string?> RefusalOf, RemoteWarnings? Warnings)
@@ -100,7 +100,8 @@ internal sealed record WebListeners(
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
-                    // Kestrel would never call again, and the port would stay open without an answer.
+                    // Retry instead of throwing. Kestrel would never call AcceptAsync again, and the port
+                    // would stay open but unresponsive.
                     socket?.Dispose();
                     if (_isUnbound) break;
 
@@ -111,7 +112,7 @@ internal sealed record WebListeners(
                     }
                     catch (OutOfMemoryException)
                     {
-                        // The pause and the warning need memory too.
+                        // The delay and the warning allocate too, so retry without them.
                     }
                 }
             }

@@ -7,7 +7,7 @@ using RaftAkka.Inbound;
 
 namespace RaftAkka.Etcd.Services;
 
-/// <summary>The service <c>etcdserverpb.Auth</c>. Its calls begin with current accounts.</summary>
+/// <summary>The service <c>etcdserverpb.Auth</c>. Each call refreshes the accounts first.</summary>
 /// <param name="warnings">The log for wrong passwords.</param>
 internal sealed class AuthService(RemoteWarnings warnings)
 {
@@ -110,7 +110,7 @@ internal sealed class AuthService(RemoteWarnings warnings)
 
     private async Task<AuthenticateResponse> AuthenticateAsync(AuthenticateRequest request, EndpointCall call)
     {
-        // Without a leader, a watch or a serializable read still needs its token.
+        // Login must work without a leader, because a watch or a serializable read still needs a token.
         await call.Backend.Opened.WaitAsync(call.Timeout, call.Aborted);
         await call.Backend.CatchUpAsync(call.Aborted);
         if (!All(call).Enabled) throw AuthErrors.Unmet("authentication is not enabled");
@@ -119,7 +119,7 @@ internal sealed class AuthService(RemoteWarnings warnings)
         var hash = All(call).Users.GetValueOrDefault(name)?.Hash ?? "";
         var isRight = await _passwords.VerifyAsync(origin, name, request.Password, hash, call.Aborted);
 
-        // The user's rights may have changed during the hash.
+        // Reload the accounts: the user's rights may have changed while the password was being hashed.
         call.Backend.Auth.Update();
         var user = All(call).Users.GetValueOrDefault(name);
         if (isRight && user?.Hash == hash)
@@ -156,7 +156,7 @@ internal sealed class AuthService(RemoteWarnings warnings)
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
 
-        // The check of the caller holds, because the change only applies to these very accounts.
+        // The admin check cannot go stale, because the change only applies to this version of the accounts.
         byte[]? Changed(byte[]? record)
         {
             call.Require(Roles.Admin);

@@ -10,8 +10,8 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Etcd.Services;
 
 /// <summary>
-/// The line for a lock or an election, with the keys that etcd's own clients use: <c>NAME/LEASE</c>. The key
-/// that was created first is the owner.
+/// The wait queue of a lock or an election, with the keys that etcd's own clients use: <c>NAME/LEASE</c>.
+/// The key that was created first is the owner.
 /// </summary>
 internal sealed class LockLine(ByteString name, EndpointCall call)
 {
@@ -24,17 +24,17 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
     public static Condition CreatedAt(ReadOnlyMemory<byte> key, long revision) =>
         Condition.Compare(KeyRange.Key(key), ConditionTarget.CreateRevision, Comparison.Equal, revision);
 
-    /// <summary>Reads the first in the line.</summary>
-    /// <param name="holder">The call, or a part of it, for which the answer's memory counts.</param>
+    /// <summary>Reads the first key in the queue.</summary>
+    /// <param name="holder">The call, or a part of it, that is charged for the response's memory.</param>
     /// <param name="stop">Ends the wait.</param>
     public Task<RangeResult> OwnerAsync(EndpointCall holder, CancellationToken stop) =>
         holder.Store.RangeAsync(Oldest, ReadConsistency.Linearizable, stop);
 
-    /// <summary>Joins the line, or keeps the lease's place in it, and waits until it is the first.</summary>
+    /// <summary>Joins the queue, or keeps the lease's place in it, and waits until it is first.</summary>
     /// <param name="lease">The lease; 0 for a new one, which lasts while the connection does.</param>
     /// <param name="value">The value of the key.</param>
-    /// <param name="stop">Ends the wait, and leaves the line.</param>
-    /// <returns>The own key, or null if it was deleted meanwhile; and the store's revision.</returns>
+    /// <param name="stop">Ends the wait, and leaves the queue.</param>
+    /// <returns>The caller's key, or null if it was deleted meanwhile; and the store's revision.</returns>
     public async Task<(KeyValueEntry? Own, long Revision)> AcquireAsync(
         long lease, ByteString value, CancellationToken stop)
     {
@@ -50,13 +50,13 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
             Else = [put, get, Operation.Range(Oldest)],
         };
 
-        // Without the token: a key whose put is withdrawn too late would stay in the line.
+        // Not cancellable: if the put were cancelled too late, its key would stay in the queue.
         var joined =
             await call.Store.TransactAsync(join, ReadConsistency.Linearizable, CancellationToken.None);
         var own = ((RangeResult)joined.Results[^2]).Entry!;
         var isFirst = ((RangeResult)joined.Results[^1]).Entry!.CreateRevision == own.CreateRevision;
 
-        // With the endpoint's rights, because the caller's may end.
+        // Renew and clean up with the endpoint's rights, because the caller may lose its own.
         var store = new EtcdStore(call.Backend.Client) { LeasePrefix = call.Store.LeasePrefix };
         using var failed = new CancellationTokenSource();
         if (lacksLease)
@@ -68,13 +68,13 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
                 rights => rights.Permit(Roles.Command, Request.Transact(join, Dialect.Etcd)));
             var acquired = isFirst ? (own, joined.Revision) : await WaitAsync(own, stop);
 
-            // A caller that has given up, and knows neither its key nor its lease, could never unlock.
+            // Leave the queue if the caller has cancelled: without its key or lease, it could never unlock.
             if (lacksLease) stop.ThrowIfCancellationRequested();
             return acquired;
         }
         catch (Exception) when (!call.Backend.Stopping.IsCancellationRequested)
         {
-            // Without a leader, leaving fails too. The key must then expire.
+            // Stop renewing first. Without a leader, the delete fails too, and the key must then expire.
             await failed.CancelAsync();
             var leave =
                 new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
@@ -90,7 +90,7 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         return new LocalWatch(call, query with { From = after + 1 });
     }
 
-    /// <summary>Waits for a change after a revision, or until the history no longer shows one.</summary>
+    /// <summary>Waits for a change after a revision, or until that revision is compacted.</summary>
     public async Task WaitForChangeAsync(KeyRange keys, ChangeKind only, long after, CancellationToken stop)
     {
         using var part = call.Part();
@@ -105,7 +105,7 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         }
     }
 
-    // As Go writes it: with a sign, not as the two's complement.
+    // Formats like Go: a negative id has a minus sign instead of the two's complement.
     private static string Hexadecimal(long lease) =>
         lease < 0 ? $"-{unchecked(-lease):x}" : $"{lease:x}";
 
