@@ -11,8 +11,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// Reads the options of <c>WithRaft</c> and <c>WithRaftClient</c> from the sources of <c>AddRaft</c>, and
-/// below them from the application's HOCON.
+/// Reads the options of <c>WithRaft</c> and <c>WithRaftClient</c> from the same sources as <c>AddRaft</c>,
+/// with the application's HOCON as the fallback.
 /// </summary>
 /// <param name="services">The application's services.</param>
 /// <param name="application">The application's HOCON.</param>
@@ -50,7 +50,7 @@ internal sealed class CompanionOptions(IServiceProvider services, Config applica
         RaftClientOptions[] options =
             [code, section is null ? new() : new RaftClientOptions().Read(section, Configuration)];
 
-        // The client follows its server into a group that only the configuration names.
+        // If the configuration names the group of a hosted server, the client defaults to that group.
         var usual = ofGroup?["Group"] is { } name && findServer(name) is not null ? name : "raft";
         var group = OptionPlans.GroupOf(options, _hocon, usual, Files);
         var server = findServer(group);

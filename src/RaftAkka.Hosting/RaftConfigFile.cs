@@ -42,7 +42,7 @@ public sealed class RaftConfigFile
     /// </summary>
     public Config Config => _layers.Config;
 
-    /// <summary>What is suspicious in the files, but may be meant.</summary>
+    /// <summary>Warnings about values that look wrong but may be intentional.</summary>
     internal IReadOnlyList<string> Warnings => _layers.Warnings;
 
     /// <summary>Loads a file and its included files.</summary>
@@ -56,19 +56,19 @@ public sealed class RaftConfigFile
         return new RaftConfigFile(path, [HoconFile.Load(path)]);
     }
 
-    /// <summary>Loads a file over the defaults of a state machine.</summary>
+    /// <summary>Loads a file, with a state machine's defaults as the fallback.</summary>
     internal static RaftConfigFile Load(string path, Config defaults) => new(path, [HoconFile.Load(path), new(defaults)]);
 
-    /// <summary>The same file below a stronger source.</summary>
+    /// <summary>The same file, overridden by a higher-priority source.</summary>
     internal RaftConfigFile Below(SettingValues stronger) => new(Path, [stronger, .. _sources]);
 
     /// <summary>
-    /// The settings of a server. A relative <c>raft.data-directory</c> starts at the file's directory, not at
-    /// the process's working directory.
+    /// The settings of a server. A relative <c>raft.data-directory</c> is resolved against the file's
+    /// directory, not the process's working directory.
     /// </summary>
-    /// <param name="server">The server's id, which replaces the one in the file; null to use that.</param>
+    /// <param name="server">The server's id; null to use the one in the file.</param>
     /// <param name="dataDirectory">
-    /// The data directory, which replaces the one in the file and is used unchanged; null to use that.
+    /// The data directory, which is used unchanged; null to use the one in the file.
     /// </param>
     /// <exception cref="RaftConfigurationException">
     /// The settings have mistakes; the message lists them.

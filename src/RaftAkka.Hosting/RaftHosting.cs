@@ -13,9 +13,11 @@ namespace RaftAkka.Hosting;
 /// transport and dispatchers. They start with the application's actor system, and stop after it has left its Akka cluster.
 /// </summary>
 /// <remarks>
-/// Options have the sources of <see cref="RaftServices"/>, and below them the <c>raft</c> section of the application's HOCON. If there
-/// are mistakes, the start fails with a <see cref="RaftConfigurationException"/> that lists them. A second server or client of the same
-/// group makes it fail with an <see cref="InvalidOperationException"/>. <see cref="RaftHealth"/> adds the health checks.
+/// Options come from the same sources as in <see cref="RaftServices"/>, with the <c>raft</c> section of the
+/// application's HOCON as the fallback. If there are mistakes, the start fails with a
+/// <see cref="RaftConfigurationException"/> that lists them. A second server or client of the same group
+/// makes it fail with an <see cref="InvalidOperationException"/>. <see cref="RaftHealth"/> adds the health
+/// checks.
 /// <para>
 /// If <c>AddRaft</c> or <c>AddRaftClient</c> has the same group, the section <c>Raft</c> of the application's
 /// configuration is left to that call.
@@ -24,8 +26,8 @@ namespace RaftAkka.Hosting;
 public static class RaftHosting
 {
     /// <summary>
-    /// Hosts a server, beside the application's remoting. The application's event stream gets its <see cref="RaftNodeReady"/>, <see
-    /// cref="RaftLeaderChanged"/> and <see cref="RaftNodeFailed"/>.
+    /// Hosts a server, separately from the application's remoting. The application's event stream gets its
+    /// <see cref="RaftNodeReady"/>, <see cref="RaftLeaderChanged"/> and <see cref="RaftNodeFailed"/>.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="configure">Sets the options.</param>
@@ -75,10 +77,11 @@ public static class RaftHosting
     /// Runs a service while the server of an earlier <see cref="WithRaft"/> leads, like <see
     /// cref="RaftBuilder.AddLeaderService{TService}"/>.
     /// </summary>
-    /// <typeparam name="TService">The type of the service. The application's services fill its constructor.</typeparam>
+    /// <typeparam name="TService">The service's type. Its constructor arguments are injected.</typeparam>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="stopTimeout">
-    /// How long the service may take to stop after its token. All servers need the same value. Default 2 s.
+    /// How long the service may take to stop after its token is cancelled. All servers need the same value.
+    /// Default 2 s.
     /// </param>
     /// <param name="group">The name of the server's group; null for the default group, or the only server.</param>
     /// <returns>The same builder.</returns>

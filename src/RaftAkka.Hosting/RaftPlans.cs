@@ -5,18 +5,21 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting;
 
-/// <summary>Turns the options of each registration into what its server and client start with.</summary>
+/// <summary>Resolves each registration's options into the settings of its server and client.</summary>
 internal sealed class RaftPlans(
     IEnumerable<RaftRegistration> registrations, IOptionsMonitor<RaftOptions> servers,
     IOptionsMonitor<RaftClientOptions> clients)
 {
     private readonly ConcurrentDictionary<string, ServerPlan> _fixed = new();
 
-    /// <summary>The plan with which a server starts. The first call fixes it.</summary>
+    /// <summary>The plan with which a server starts. The result of the first call is cached.</summary>
     /// <exception cref="OptionsValidationException">The options have mistakes; the message lists them.</exception>
     public ServerPlan Server(string name) => _fixed.GetOrAdd(name, _ => Foresee(name, new ConfigFiles()));
 
-    /// <summary>How a server would start now. An earlier service may still write its file.</summary>
+    /// <summary>
+    /// The plan with which a server would start now. It is not cached, because a service that starts earlier
+    /// may still write the server's configuration file.
+    /// </summary>
     /// <inheritdoc cref="Server" path="/exception"/>
     public ServerPlan Foresee(string name, ConfigFiles files) => _fixed.GetValueOrDefault(name)
         ?? OptionPlans.Server([servers.Get(name)], Find(name).Group, [], files: files)! with

@@ -21,14 +21,16 @@ namespace RaftAkka.Hosting;
 /// serializer for its own messages. At the start, it logs the other settings that it needs.
 /// </summary>
 /// <remarks>
-/// The <c>raft</c> section of the application's HOCON applies, below the options. Add required settings and addresses before these
-/// calls. A second server or client of the same group makes the start fail with an <see cref="InvalidOperationException"/>.
+/// The <c>raft</c> section of the application's HOCON is the fallback for the options. Add required settings
+/// and addresses before these calls. A second server or client of the same group makes the start fail with an
+/// <see cref="InvalidOperationException"/>.
 /// </remarks>
 public static class SharedSystemHosting
 {
     /// <summary>
-    /// Hosts a server in this actor system. Its actor is <c>/user/GROUP</c>, and that of the first server is available as <see
-    /// cref="IRequiredActor{TActor}"/> of <see cref="RaftNode"/>. <see cref="RaftHosting.GetRaftServer"/> stops and starts it.
+    /// Hosts a server in this actor system. Its actor is <c>/user/GROUP</c>. The first server's actor is
+    /// available as <see cref="IRequiredActor{TActor}"/> of <see cref="RaftNode"/>.
+    /// <see cref="RaftHosting.GetRaftServer"/> stops and starts the server.
     /// </summary>
     /// <param name="builder">The builder of the actor system.</param>
     /// <param name="configure">Sets the options.</param>
@@ -53,13 +55,13 @@ public static class SharedSystemHosting
 
     /// <summary>Hosts a server in this actor system.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="configuration">The whole configuration, needed for the priority of its sources.</param>
     /// <param name="sectionName">
     /// The path of the section, such as <c>Raft</c>. Its keys are those that <c>AddRaft</c> reads.
     /// </param>
     /// <param name="configure">Changes the options afterwards, and sets the state machine.</param>
     /// <returns>The same builder.</returns>
-    /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
+    /// <exception cref="ArgumentException">The configuration is not an <c>IConfigurationRoot</c>.</exception>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static AkkaConfigurationBuilder WithRaftInSharedSystem(
         this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
@@ -91,7 +93,8 @@ public static class SharedSystemHosting
         var plan = OptionPlans.SharedClient(options, application, system: null);   // Report mistakes now, not at the start.
         builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
 
-        // A server in the same actor system shares the transport, and its certificate has to name the host.
+        // Keep existing TLS settings: a server in the same actor system shares the transport, and needs its
+        // own certificate, which has the host name.
         if (!TlsSettings.IsOn(application)) builder.WithTlsOf(plan.Config);
         if (options.ListenOn is { } host)
             builder.WithRemoting(new RemoteOptions { HostName = host, Port = 0 });
@@ -103,13 +106,13 @@ public static class SharedSystemHosting
 
     /// <summary>Starts a client in this actor system.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="configuration">The whole configuration, needed for the priority of its sources.</param>
     /// <param name="sectionName">
     /// The path of the section, such as <c>Raft:Client</c>. Its keys are those that <c>AddRaft</c> reads.
     /// </param>
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
-    /// <exception cref="ArgumentException">The configuration is no <c>IConfigurationRoot</c>.</exception>
+    /// <exception cref="ArgumentException">The configuration is not an <c>IConfigurationRoot</c>.</exception>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static AkkaConfigurationBuilder WithRaftClientInSharedSystem(
         this AkkaConfigurationBuilder builder, IConfiguration configuration, string sectionName,
@@ -156,7 +159,8 @@ public static class SharedSystemHosting
         });
     }
 
-    // The transport reads these from the configuration of the actor system, and not from the file of a server or client.
+    // Copies the TLS and secret settings into the actor system's configuration, because the transport reads
+    // them there, not from the file of a server or client.
     private static AkkaConfigurationBuilder WithTlsOf(this AkkaConfigurationBuilder builder, Config config)
     {
         foreach (var path in SettingKeys.OfSecret.Append("tls").Select(key => $"raft.{key}").Where(config.HasPath))

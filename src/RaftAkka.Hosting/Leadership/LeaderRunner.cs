@@ -3,10 +3,11 @@ namespace RaftAkka.Hosting.Leadership;
 /// <summary>Asks the server in this process to prove its leadership.</summary>
 internal interface ILeadershipProof
 {
-    /// <summary>Commits an entry as the leader, and returns its token; null if this server cannot.</summary>
+    /// <summary>Commits an entry as leader and returns its fencing token; null if this server
+    /// cannot.</summary>
     Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <summary>Whether a majority still followed this server at some moment after the call.</summary>
+    /// <summary>Whether a majority still followed this server at some time after the call began.</summary>
     Task<bool> ConfirmAsync(TimeSpan timeout, CancellationToken cancellationToken);
 }
 
@@ -24,13 +25,14 @@ internal sealed class LeaderRunner(
     LeaderFeed feed, ILeadershipProof proof, LeaderTimes times, TimeProvider clock, Func<long, CancellationToken, Task> run,
     LeaderServiceLog events)
 {
-    // A leader answers a claim when it commits or when the leadership ends, so this only matters if the server hangs.
+    // A leader replies to a claim once the claim commits or the leadership ends, so this timeout only matters
+    // if the server hangs.
     private static readonly TimeSpan ClaimTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Follows the changes of leader until the application stops. Ends after the service.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        // After the end of a leadership, only the latest state counts.
+        // Once a leadership has ended, skip to the latest change of leader.
         for (var item = feed.Last; !stopping.IsCancellationRequested; item = feed.Last)
         {
             Task deposed = item.Next;
@@ -51,7 +53,8 @@ internal sealed class LeaderRunner(
             if (await claim.ConfigureAwait(false) is not { } token)
                 continue;   // No majority at the moment, or another leader whose name is on its way.
 
-            // A slow sync has used up the lease. A confirmation needs no disk.
+            // If a slow disk sync has used up much of the lease, renew it by a confirmation, which needs no
+            // disk.
             if (clock.GetElapsedTime(asked) > times.RenewalInterval)
             {
                 asked = clock.GetTimestamp();

@@ -1,7 +1,7 @@
 namespace RaftAkka.Hosting.Health;
 
 /// <summary>One entry of the live page's list of problems. Instances send it to each other as JSON.</summary>
-/// <param name="Key">Names the cause, so that several reports of one cause become one entry.</param>
+/// <param name="Key">Identifies the cause, so that several reports of one cause become one entry.</param>
 /// <param name="Title">What is wrong, in a few words.</param>
 /// <param name="Text">The facts, and what to do.</param>
 internal sealed record Finding(string Key, string Title, string Text)
@@ -19,7 +19,7 @@ internal sealed record Finding(string Key, string Title, string Text)
     public AggregateLink? Aggregate { get; init; }
 }
 
-/// <summary>A line for a shell, and what it does.</summary>
+/// <summary>A shell command, and what it does.</summary>
 internal sealed record FindingCommand(string Effect, string Line);
 
 /// <summary>An aggregate, by the name of its class and its id.</summary>

@@ -20,7 +20,8 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
     /// <summary>Long enough for an election, and short enough for the caller of a health check.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>For a check that has other questions, too. A probe usually waits for a second.</summary>
+    /// <summary>For a health check that also makes other requests. A probe usually waits for a
+    /// second.</summary>
     public static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(300);
 
     private static readonly ProblemCode Down = new("down");
@@ -28,7 +29,7 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
 
     private readonly ActorSelection _server = host.System.ActorSelection($"/user/{group}/server");
 
-    /// <summary>How a report calls the server among others of the same node.</summary>
+    /// <summary>The name that distinguishes this server from the node's other servers in a report.</summary>
     public required string Name { get; init; }
 
     /// <summary>Tells why the server has failed; null if it has not.</summary>
@@ -37,7 +38,7 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
     /// <summary>Tells whether the application has stopped the server.</summary>
     public required Func<bool> IsStopped { get; init; }
 
-    /// <summary>Changes the texts of its problems, as to name another tool in their advice.</summary>
+    /// <summary>Rewrites problem texts, for example so that their advice refers to another tool.</summary>
     public Func<string, string> Reword { get; set; } = text => text;
 
     /// <summary>Why the server does not run; null if it does.</summary>
@@ -47,7 +48,8 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
         : IsStopped() ? Down.NotReady("the application has stopped it")
         : null;
 
-    /// <summary>Names the server in a problem, unless all servers of a node share that problem.</summary>
+    /// <summary>Adds the server's name to a problem, unless all servers of a node share the
+    /// problem.</summary>
     public static Problem About(string name, Problem problem) =>
         problem.Severity >= ProblemSeverity.NotReady
             ? problem with { Text = $"{name} is not ready: {problem.Text.TrimEnd('.')}." }
@@ -72,8 +74,9 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
     }
 
     /// <summary>
-    /// The report of a process that only runs this server. Its readiness sends new clients to the server, so
-    /// a certificate that fails their connections prevents it. An application serves without those.
+    /// The report for a process that only runs this server. Readiness routes new clients to the server, so a
+    /// certificate that would fail their connections makes it not ready. An application does not need those
+    /// connections to serve requests.
     /// </summary>
     public async Task<ProblemReport> ReportForClientsAsync(CancellationToken stop) =>
         ForClients(await ReportAsync(stop).ConfigureAwait(false), host.Certificates);
@@ -101,7 +104,7 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
     /// <summary>
     /// Waits until the server has applied everything that the cluster had committed before the call.
     /// </summary>
-    /// <returns>Null, or why that is not so.</returns>
+    /// <returns>Null on success; otherwise why the server has not caught up.</returns>
     public async Task<string?> CatchUpAsync(TimeSpan timeout, CancellationToken stop) =>
         await AskAsync(ValidatedQueries.Barrier, timeout, stop).ConfigureAwait(false) switch
         {
@@ -113,12 +116,12 @@ internal sealed class GroupHealth(RaftHost host, GroupName group)
             _ => "it has not applied everything that is committed, or has no contact with the leader",
         };
 
-    /// <summary>Whether the server answers that its log has entries, its own or restored ones.</summary>
+    /// <summary>Whether the server reports that its log has entries, including restored ones.</summary>
     public async Task<bool> HasEntriesAsync(ClusterId cluster) =>
         await AskAsync(new AskStatus(cluster, group), Timeout, default).ConfigureAwait(false)
             is ServerStatus { LastIndex.Value: > 0 };
 
-    // Null without an answer: the server has stopped or hangs, or the caller does not wait.
+    // Returns null if no reply arrives: the server has stopped or hangs, or the caller has cancelled.
     private async Task<object?> AskAsync(object question, TimeSpan timeout, CancellationToken stop)
     {
         try

@@ -8,8 +8,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Compares the values that Akka reads itself with their defaults. Akka knows fewer spellings than
-/// <see cref="Units"/>, and its exceptions name no key.
+/// Checks the settings that Akka parses itself against the types of their defaults. Akka accepts fewer
+/// formats than <see cref="Units"/>, and its exceptions do not mention the key.
 /// </summary>
 internal static class AkkaValues
 {
@@ -23,7 +23,7 @@ internal static class AkkaValues
     /// <summary>The defaults of RaftAkka, Akka.Remote and Akka.</summary>
     public static HoconValue Defaults => AllDefaults.Value.Root;
 
-    /// <summary>Respells the values of a file for Akka, and reports those that cannot work.</summary>
+    /// <summary>Converts a file's values to formats that Akka accepts, and reports invalid ones.</summary>
     public static void Adapt(HoconValue root, FileFindings findings)
     {
         if (root.GetChildObject("akka") is { } akka)
@@ -56,7 +56,7 @@ internal static class AkkaValues
         if (value.IsString() && value.GetString() is null) value.NewValue(new HoconObject());
         if (!value.IsObject())
         {
-            // A dispatcher may be the name of another one.
+            // A dispatcher setting may hold the name of another dispatcher instead of a section.
             if (!path.EndsWith("dispatcher", StringComparison.Ordinal))
                 findings.Refuse(value, $"{path} is {HoconTree.Describe(value)}. Expected a section.");
             return;
@@ -70,7 +70,8 @@ internal static class AkkaValues
         }
     }
 
-    // Akka's other sections also hold keys of its modules and of the application.
+    // Only checks the transport section and its parents. Akka's other sections also hold keys of its modules
+    // and of the application.
     private static void Unknown(HoconValue value, string key, HoconObject usual, string path, FileFindings to)
     {
         if (!Transport.StartsWith(path, StringComparison.Ordinal)) return;

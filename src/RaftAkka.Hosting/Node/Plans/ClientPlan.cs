@@ -3,7 +3,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting.Plans;
 
-/// <summary>What a hosted client starts with.</summary>
+/// <summary>The resolved settings of a hosted client.</summary>
 /// <param name="Settings">Its settings.</param>
 /// <param name="Config">The HOCON of all sources.</param>
 /// <param name="SourceWarnings">The warnings about its sources.</param>
@@ -18,6 +18,6 @@ internal sealed record ClientPlan(
     /// <summary>The host to listen on; null for none.</summary>
     public string? ListenOn { get; init; }
 
-    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    /// <summary>Warnings about settings that look wrong but may be intentional.</summary>
     public IEnumerable<string> Warnings => SourceWarnings;
 }

@@ -22,8 +22,8 @@ internal static class EmptyTarget
             yield return new(Key, Mistake(key.Path));
     }
 
-    /// <summary>The mistake in the sources of a server that has no backups.</summary>
-    /// <param name="sources">The sources, the strongest first.</param>
+    /// <summary>For a server without backups: reports an empty target that overrides a real one.</summary>
+    /// <param name="sources">The sources, highest priority first.</param>
     public static IEnumerable<string> Mistakes(IReadOnlyList<SettingValues> sources)
     {
         var layers = new SettingLayers(sources);

@@ -9,11 +9,12 @@ namespace RaftAkka.Hosting.Plans;
 /// <summary>Loads a HOCON file with its included files, as a source of settings.</summary>
 internal static class HoconFile
 {
-    // The variables that files have substituted. It is process-wide, like the variables, because an
-    // application may load a file and pass on only the result.
+    // The environment variables that files have substituted. The set is process-wide, like the variables,
+    // because an application may load a file and pass on only the result.
     private static readonly ConcurrentDictionary<string, bool> Substituted = new();
 
-    /// <summary>Whether any file has read a variable. .NET's name for it may lack a prefix.</summary>
+    /// <summary>Whether any file has read a variable. Matches by suffix, as .NET may strip a
+    /// prefix.</summary>
     public static bool HasSubstituted(string variable) =>
         Substituted.Keys.Any(name => name.EndsWith(variable, StringComparison.OrdinalIgnoreCase));
 
@@ -32,9 +33,9 @@ internal static class HoconFile
         return new(root.ToConfig()) { Home = HomeOf(path), Warnings = findings.Warnings };
     }
 
-    /// <summary>Loads the file that a setting names. It has no values after a mistake.</summary>
+    /// <summary>Loads the file that a setting refers to. Returns no values if it has a mistake.</summary>
     /// <param name="path">The path; null or empty for no file.</param>
-    /// <param name="mistakes">Gets the mistakes.</param>
+    /// <param name="mistakes">Collects the mistakes.</param>
     public static SettingValues Load(string? path, List<string> mistakes)
     {
         if (string.IsNullOrEmpty(path)) return SettingValues.None;
@@ -91,7 +92,8 @@ internal static class HoconFile
         }
     }
 
-    // Akka's configuration does not know its file, and the names of certificates are relative to that.
+    // Makes raft.tls.directory absolute. Certificate paths are relative to the HOCON file, but Akka's Config
+    // does not know which file it came from.
     private static void AnchorTls(HoconValue root, string home)
     {
         if (HoconTree.Find(root, "raft.tls")?.GetObject() is not { } tls) return;

@@ -6,7 +6,7 @@ namespace RaftAkka.Hosting.Plans;
 /// A value in .NET's configuration that does not reach its setting. That is only a mistake if no source
 /// provides the setting, because an application may read the value itself, and pass it on.
 /// </summary>
-/// <param name="Key">The setting's key in HOCON, without <c>raft</c> before it.</param>
+/// <param name="Key">The setting's key in HOCON, without the prefix <c>raft</c>.</param>
 /// <param name="Mistake">The message. It does not quote the value, which may be a secret.</param>
 internal sealed record LostValue(string Key, string Mistake)
 {

@@ -4,11 +4,12 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Turns sources of settings into the plans of a node's servers and clients. Every way of hosting ends here,
-/// and differs only in its list of sources. <see cref="SettingTables"/> has a row for each setting.
+/// Resolves sources of settings into plans: the final settings of a node's servers and clients. All hosting
+/// APIs use this class, each with its own list of sources. <see cref="SettingTables"/> has a row for each
+/// setting.
 /// </summary>
-/// <param name="sources">The sources, the strongest first.</param>
-/// <param name="mistakes">Gets all mistakes. A plan is only valid if there are none.</param>
+/// <param name="sources">The sources, highest priority first.</param>
+/// <param name="mistakes">Collects all mistakes. A plan is only valid if there are none.</param>
 internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<string> mistakes)
 {
     private const string DataDirectory = "data-directory";
@@ -17,16 +18,17 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
     private readonly SettingLayers _layers = new(sources);
 
     /// <summary>
-    /// False in the application's actor system, whose settings for Akka are not ours to check.
+    /// False if Raft runs in the application's actor system, whose Akka settings are not validated here.
     /// </summary>
     public bool HasOwnSystem { get; init; } = true;
 
     /// <summary>
-    /// False for a user who writes no code, so that a missing setting is called by its key.
+    /// False if the user has no options in code. Errors then show a missing setting's key, not its property.
     /// </summary>
     public bool HasOptions { get; init; } = true;
 
-    /// <summary>Plans a hosted server, and finds it in <c>raft.servers</c>.</summary>
+    /// <summary>Resolves a hosted server's settings, and finds its own entry in
+    /// <c>raft.servers</c>.</summary>
     /// <param name="group">The group's name if no source has one.</param>
     /// <param name="machine">Creates the state machine; null if the user has chosen none.</param>
     /// <param name="tune">Changes the settings after all sources; null for no changes.</param>
@@ -54,7 +56,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         return new(settings, machine!, _layers.Config, _layers.Warnings);
     }
 
-    /// <summary>Plans a hosted client.</summary>
+    /// <summary>Resolves a hosted client's settings.</summary>
     /// <param name="group">The group's name if no source has one.</param>
     /// <param name="server">The server that is hosted with the client; null if there is none.</param>
     /// <param name="tune">Changes the settings after all sources; null for no changes.</param>
@@ -78,7 +80,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         return new(settings, _layers.Config, _layers.Warnings);
     }
 
-    /// <summary>A server's settings, with its data directory as it is written.</summary>
+    /// <summary>A server's settings, with the data directory not yet made absolute.</summary>
     public RaftNodeSettings ServerSettings(
         string group, Func<RaftNodeSettings, RaftNodeSettings>? tune = null)
     {
@@ -93,16 +95,16 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         return server;
     }
 
-    /// <summary>The rest of a sentence about an unusable data directory; null if it is usable.</summary>
+    /// <summary>Why a data directory is unusable, as the end of a sentence; null if it is usable.</summary>
     public string? DirectoryMistake(string path) => PathRules.Mistake(path, _layers.HomeOf(DataDirectory));
 
-    /// <summary>Lets a relative data directory from a file start at that file's directory.</summary>
+    /// <summary>Resolves a relative data directory from a file against that file's directory.</summary>
     public RaftNodeSettings WithFullDirectory(RaftNodeSettings settings) =>
         _layers.HomeOf(DataDirectory) is { Length: > 0 } home
             ? settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) }
             : settings;
 
-    /// <summary>Checks each value by itself, for sources to which others will add.</summary>
+    /// <summary>Validates each value in isolation, for when more sources will be added later.</summary>
     public void CheckValues()
     {
         CheckValues(SettingTables.Node, UsualServer("raft"));
@@ -118,7 +120,8 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         DataDirectory = "",
     };
 
-    // The application's function may pass any variable on, and may set a target.
+    // A tune function may pass on any variable, so lost variables are then no mistake. It may also set a
+    // backup target, so an empty target is only a mistake if the server ends up without one.
     private void RefuseLostValues(bool isTuned, bool lacksBackups)
     {
         var lost = _sources.SelectMany(source => source.Lost)
@@ -138,7 +141,7 @@ internal sealed class NodePlanner(IReadOnlyList<SettingValues> sources, List<str
         mistakes.AddRange(reader.Mistakes);
     }
 
-    // A setting without a source keeps its usual value. If it needs one, its row says so.
+    // A setting that no source sets keeps its default. If the setting is required, its row reports that.
     private TSettings Read<TSettings>(
         SettingTable<TSettings> table, TSettings usual, Func<TSettings, TSettings>? tune)
     {

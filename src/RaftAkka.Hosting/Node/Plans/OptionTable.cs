@@ -3,10 +3,11 @@ using System.Runtime.CompilerServices;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// The properties of a class of options, one row each. A row has the key that gets the property's value. With
-/// a setter, .NET's configuration fills the property, so that the application's code can read and change it.
+/// Describes the properties of an options class, one row each. A row maps its property to a HOCON key. If the
+/// row has a setter, .NET's configuration fills the property, so that application code can read and change
+/// it.
 /// </summary>
-/// <remarks>A setting needs no property: each section takes all rows of the tables of settings.</remarks>
+/// <remarks>A setting needs no property: each section accepts all settings of <c>SettingTables</c>.</remarks>
 internal sealed class OptionTable<TOptions>
 {
     private readonly List<Func<TOptions, NamedValue?>> _values = [];
@@ -22,11 +23,12 @@ internal sealed class OptionTable<TOptions>
         return section;
     }
 
-    /// <summary>Adds a text, which is not set while it is empty.</summary>
-    /// <param name="key">The key in HOCON; null if only the way of hosting reads the property.</param>
+    /// <summary>Adds a string property, which counts as unset while it is empty.</summary>
+    /// <param name="key">The key in HOCON; null if only the hosting API reads the property.</param>
     /// <param name="get">Returns the property: <c>o => o.Property</c>.</param>
     /// <param name="set">Sets the property; null if the configuration leaves it alone.</param>
-    /// <param name="ifEmpty">The cure for an empty text in the configuration; null if that is valid.</param>
+    /// <param name="ifEmpty">The error's advice if the configured value is empty; null if that is
+    /// valid.</param>
     /// <param name="property">The compiler sets this parameter.</param>
     public OptionTable<TOptions> Text(
         string? key, Func<TOptions, string?> get, Action<TOptions, string>? set = null,
@@ -41,7 +43,8 @@ internal sealed class OptionTable<TOptions>
     }
 
     /// <summary>
-    /// Adds a switch, which is not set while it is null. The parameters are those of a text.
+    /// Adds a boolean property, which counts as unset while it is null. The parameters are as for
+    /// <c>Text</c>.
     /// </summary>
     public OptionTable<TOptions> Switch(
         string? key, Func<TOptions, bool?> get, Action<TOptions, bool>? set = null,
@@ -62,7 +65,7 @@ internal sealed class OptionTable<TOptions>
     /// <param name="key">The key in HOCON.</param>
     /// <param name="get">Returns the property: <c>o => o.Property</c>.</param>
     /// <param name="ifEmpty">
-    /// The cure for an empty list in the configuration; null if the configuration leaves the property alone.
+    /// The error's advice if the configured list is empty; null if the configuration never sets the property.
     /// </param>
     /// <param name="property">The compiler sets this parameter.</param>
     public OptionTable<TOptions> List(
@@ -84,7 +87,7 @@ internal sealed class OptionTable<TOptions>
         return this;
     }
 
-    /// <summary>Adds a duration that only the way of hosting reads.</summary>
+    /// <summary>Adds a duration that only the hosting API reads.</summary>
     public OptionTable<TOptions> Duration(string name, Action<TOptions, TimeSpan> set)
     {
         _bindings.Add((options, section) => section.Duration(name, time => set(options, time)));

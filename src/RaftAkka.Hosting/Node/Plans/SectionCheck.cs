@@ -8,11 +8,11 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Checks a section that a call in <c>AddAkka</c> has read. The check of its sources has to wait for the
-/// start, when the host's services have the whole configuration, and all HOCON is known.
+/// Validates a configuration section that a call in <c>AddAkka</c> has read. Its sources can only be checked
+/// at startup, when the host's services have the whole configuration and all HOCON is known.
 /// </summary>
 /// <param name="section">The section.</param>
-/// <param name="found">What it has given.</param>
+/// <param name="found">The values and mistakes that were read from the section.</param>
 /// <param name="given">The whole configuration, which replaces the host's; null if the call had none.</param>
 internal sealed class SectionCheck(
     IConfigurationSection section, SectionValues found, IConfiguration? given = null) : Setup
@@ -22,7 +22,7 @@ internal sealed class SectionCheck(
     private string Owner => $"The section {section.Path}";
 
     /// <summary>
-    /// Checks the values before they go into the actor system's HOCON, where messages name only their keys.
+    /// Validates the values before they go into the actor system's HOCON, where errors show only HOCON keys.
     /// </summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public SectionCheck RequireValidValues()
@@ -56,7 +56,7 @@ internal sealed class SectionCheck(
         var files = sources.ConvertAll(one => new SettingLayers(one).Reader([]).Text("config-file"));
         sources.AddRange(files.Select(file => HoconFile.Load(file, mistakes: [])));
 
-        // The secret may be at the top level. And a client takes no backups, so it cannot lose them.
+        // The secret may be at the top level. A client takes no backups, so ignore its empty backup target.
         sources.Add(new SettingValues(application).Without(key => !SettingKeys.OfSecret.Contains(key)));
         var isServer = sources.Exists(source => source.Has("data-directory"));
         var lost = found.LostIn(given ?? root).Where(value => isServer || value.Variable is not null);

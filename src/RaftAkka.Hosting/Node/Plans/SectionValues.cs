@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace RaftAkka.Hosting.Plans;
 
-/// <summary>What a section of .NET's configuration has given to options, besides their properties.</summary>
+/// <summary>What was read from a .NET configuration section, apart from the options' properties.</summary>
 internal sealed class SectionValues
 {
     private readonly List<string> _warnings = [];
@@ -14,13 +14,13 @@ internal sealed class SectionValues
     /// <summary>The mistakes, each with the path of its key.</summary>
     public List<string> Mistakes { get; } = [];
 
-    /// <summary>The keys whose items apply.</summary>
+    /// <summary>The keys that were read as lists rather than as single values.</summary>
     public List<IConfigurationSection> Lists { get; } = [];
 
-    /// <summary>The section, with the key in HOCON and the name of each setting that it takes.</summary>
+    /// <summary>The section, with the HOCON key and the name of each setting that it accepts.</summary>
     public (IConfigurationSection Section, List<(string Key, string Name)> Settings)? Origin { get; set; }
 
-    /// <summary>These values below those of the options' properties.</summary>
+    /// <summary>Merges these values with the options' properties, which take priority.</summary>
     public SettingValues Below(IEnumerable<NamedValue?> properties) =>
         SettingValues.Of(Values.Concat(properties)) with { Warnings = [.. _warnings], Lost = [.. _lost] };
 
@@ -35,7 +35,7 @@ internal sealed class SectionValues
             ? MisspeltVariables.Find(section, settings, root!).Concat(EmptyTarget.HiddenIn(section, order))
             : [];
 
-    /// <summary>Checks the sources at once, for a reader with the whole configuration.</summary>
+    /// <summary>Checks the sources now, for a caller that already has the whole configuration.</summary>
     public void CheckSources(IConfiguration root)
     {
         _warnings.AddRange(Warnings(root));

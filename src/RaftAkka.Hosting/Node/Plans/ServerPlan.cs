@@ -4,7 +4,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting.Plans;
 
-/// <summary>What a hosted server starts with.</summary>
+/// <summary>The resolved settings of a hosted server.</summary>
 /// <param name="Settings">Its settings.</param>
 /// <param name="Machine">Creates its state machine.</param>
 /// <param name="Config">The HOCON of all sources, for an actor system of its own.</param>
@@ -19,7 +19,7 @@ internal sealed record ServerPlan(
     /// <summary>The section of .NET's configuration that it has read; null if there is none.</summary>
     public string? Section { get; init; }
 
-    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    /// <summary>Warnings about settings that look wrong but may be intentional.</summary>
     public IEnumerable<string> Warnings => SourceWarnings.Concat(SettingWarnings.Of(Config, Settings));
 
     /// <summary>The server's values, as a source for the client that is hosted with it.</summary>

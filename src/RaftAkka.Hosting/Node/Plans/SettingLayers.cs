@@ -7,7 +7,7 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
-/// Sources of settings in their order. A setting has the value of the first one that has it.
+/// Sources of settings, highest priority first. A setting gets its value from the first source that has it.
 /// </summary>
 internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
 {
@@ -43,7 +43,7 @@ internal sealed class SettingLayers(params IReadOnlyList<SettingValues> sources)
     }
 
     /// <summary>
-    /// The directory at which a relative path in a setting starts; empty for the working one.
+    /// The base directory for a relative path in a setting; empty for the working directory.
     /// </summary>
     public string HomeOf(string key) => IsSet(key) ? SourceOf(key)!.Home : "";
 

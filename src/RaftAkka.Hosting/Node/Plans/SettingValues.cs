@@ -10,26 +10,26 @@ namespace RaftAkka.Hosting.Plans;
 /// The values of one source of settings: options in code, a section of .NET's configuration, a section of
 /// HOCON, or a file. <see cref="NodePlanner"/> turns an ordered list of them into plans.
 /// </summary>
-/// <param name="Config">The values, below <c>raft</c>. A file may also have settings of Akka.</param>
+/// <param name="Config">The values, under the key <c>raft</c>. A file may also have Akka settings.</param>
 internal sealed record SettingValues(Config Config)
 {
     /// <summary>A source without values.</summary>
     public static SettingValues None { get; } = new(Config.Empty);
 
-    /// <summary>The names of values in messages, by their keys. Values from HOCON have none.</summary>
+    /// <summary>The name that error messages use for each key. Values from HOCON have none.</summary>
     public IReadOnlyDictionary<string, string> Names { get; private init; } =
         FrozenDictionary<string, string>.Empty;
 
-    /// <summary>The directory at which relative paths start; empty for the working directory.</summary>
+    /// <summary>The base directory for relative paths; empty for the working directory.</summary>
     public string Home { get; init; } = "";
 
     /// <summary>
-    /// Whether an application may have added <see cref="ReferenceConfig"/> to these values. A value that
-    /// equals its default is then no choice of the application.
+    /// Whether these values may include the defaults from <see cref="ReferenceConfig"/>. If so, a value that
+    /// equals its default does not count as explicitly set.
     /// </summary>
     public bool MayHoldDefaults { get; private init; }
 
-    /// <summary>What is suspicious in the source, but may be meant.</summary>
+    /// <summary>Warnings about values that look wrong but may be intentional.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The values that were meant for this source, but are not in it.</summary>
@@ -38,7 +38,7 @@ internal sealed record SettingValues(Config Config)
     /// <summary>The section <c>raft</c>; null if there is none.</summary>
     public HoconValue? Section => HoconTree.Find(Config.Root, SettingKeys.Root);
 
-    /// <summary>Values with names. A later value replaces an earlier one, and null is no value.</summary>
+    /// <summary>Creates a source of named values. The last value of a key wins; nulls are skipped.</summary>
     public static SettingValues Of(params IEnumerable<NamedValue?> values)
     {
         var byKey = new Dictionary<string, NamedValue>(StringComparer.Ordinal);
@@ -50,7 +50,8 @@ internal sealed record SettingValues(Config Config)
     }
 
     /// <summary>
-    /// Texts that messages call by their keys. An empty one hides the weaker sources' value.
+    /// Creates a source of strings, which errors refer to by key. An empty string overrides lower-priority
+    /// sources.
     /// </summary>
     public static SettingValues OfTexts(params IEnumerable<(string Key, string Text)> texts) =>
         InSection(HoconTree.FromPaths(texts.Select(one => (one.Key, HoconTree.FromText(one.Text)))));

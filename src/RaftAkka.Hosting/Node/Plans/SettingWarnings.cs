@@ -7,7 +7,7 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Plans;
 
-/// <summary>Finds settings that work, but that their author has probably not meant.</summary>
+/// <summary>Finds settings that are valid, but probably unintended.</summary>
 internal static class SettingWarnings
 {
     /// <param name="config">The HOCON of all sources.</param>

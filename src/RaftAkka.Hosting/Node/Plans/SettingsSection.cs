@@ -9,11 +9,11 @@ namespace RaftAkka.Hosting.Plans;
 
 /// <summary>
 /// Reads a section of .NET's configuration. A key is the name of a property, as in the options and settings.
-/// A value has the form of <c>reference.conf</c>, or of .NET (<c>00:00:05</c>, <c>true</c>). Add the keys
-/// that the section takes, and then read it. The first way to read a key stays.
+/// A value has the format of <c>reference.conf</c>, or of .NET (<c>00:00:05</c>, <c>true</c>). Add the keys
+/// that the section accepts, and then read it. If a key is added twice, its first reader wins.
 /// </summary>
-/// <param name="found">Gets the values and mistakes.</param>
-/// <param name="root">The whole configuration; null if it is not at hand.</param>
+/// <param name="found">Collects the values and mistakes.</param>
+/// <param name="root">The whole configuration; null if it is not available.</param>
 internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
 {
     private static readonly string[] KeysOfEtcd =
@@ -50,7 +50,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         else found.Mistakes.Add($"{name} is '{text}'. Expected true or false.{Quotes.NoteOn(text)}");
     });
 
-    /// <summary>Adds a list of addresses, or one text with commas.</summary>
+    /// <summary>Adds a key that has a list of addresses, or one comma-separated string.</summary>
     public SettingsSection Addresses(string name, Action<string> add, string ifEmpty) => Add(name, section =>
     {
         var addresses = ServerList.Split(SingleText(section) is { } text ? [text] : Items(section));
@@ -58,18 +58,18 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         if (addresses.Count == 0 && section.Exists()) Refuse(section, $"is empty. {ifEmpty}");
     });
 
-    /// <summary>Adds a key whose value goes to a key of HOCON, whose reader checks it.</summary>
+    /// <summary>Adds a key whose value is copied to a HOCON key, and validated when that is read.</summary>
     public SettingsSection Value(string name, string key) => Naming(name, key)
         .Add(name, child => found.Values.Add(new(key, child.Path, Hocon(child, WithSeconds))));
 
-    /// <summary>Notes the key of HOCON that a name stands for; null if there is none.</summary>
+    /// <summary>Records the HOCON key that a name maps to. A null key is ignored.</summary>
     public SettingsSection Naming(string name, string? key)
     {
         if (key is not null) _keys.Add((key, name));
         return this;
     }
 
-    /// <summary>Adds a section that another reader takes.</summary>
+    /// <summary>Ignores a subsection that another reader handles.</summary>
     public SettingsSection Ignore(string name) => Section(name, _ => { });
 
     /// <summary>Adds the settings of a server, and of TLS.</summary>
@@ -109,7 +109,8 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
         found.Origin = (section, _keys);   // Last, to replace that of an inner section.
     }
 
-    // The settings reference has healing.replace-empty, which users write as Healing:ReplaceEmpty.
+    // Suggests a name for a key that imitates HOCON: users write healing.replace-empty from the settings
+    // reference as Healing:ReplaceEmpty.
     private string? NameOfHoconKey(IConfigurationSection unknown)
     {
         var written = unknown.GetChildren().Select(child => $"{unknown.Key}.{child.Key}").Append(unknown.Key);
@@ -143,7 +144,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private SettingsSection OfTls() => TakeOver("Tls", "tls", TlsSettings.Keys)
         .Value("Secret", SettingKeys.Secret).Value("SecretFile", SettingKeys.SecretFile);
 
-    // The reader of that section of HOCON checks the keys.
+    // Copies a whole subsection to HOCON. The code that reads that HOCON section validates the keys.
     private SettingsSection TakeOver(string name, string key, IEnumerable<string> innerKeys)
     {
         foreach (var inner in innerKeys)
@@ -174,11 +175,12 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private static string[] Items(IConfigurationSection list) =>
         [.. list.GetChildren().Select(item => item.Value ?? "")];
 
-    // The text of a key for which an empty one says nothing; null if its items apply.
+    // The key's single value; null if that is empty, or if the key's list items take priority.
     private string? SingleText(IConfigurationSection key) =>
         Stronger(key, key.Value is "" ? null : key.Value);
 
-    // .NET's configuration keeps a key's text and its items side by side, so the stronger one is chosen here.
+    // .NET's configuration keeps both a key's single value and its list items, so choose the one from the
+    // higher-priority source. Returns null if the items win.
     private string? Stronger(IConfigurationSection key, string? text)
     {
         if (!key.GetChildren().Any()) return text;
@@ -212,7 +214,7 @@ internal sealed class SettingsSection(SectionValues found, IConfiguration? root)
     private static bool IsIndex(IConfigurationSection item) =>
         int.TryParse(item.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
-    // Only .NET's configuration settles that 00:05 is five minutes, and not five seconds.
+    // Appends the seconds, so that 00:05 is five minutes, as in .NET. Elsewhere it could mean five seconds.
     private static string WithSeconds(string text) =>
         text.Count(c => c == ':') == 1 && Units.TryDuration($"{text}:00", out _) ? $"{text}:00" : text;
 

@@ -8,7 +8,7 @@ namespace RaftAkka.Hosting.Plans;
 /// </summary>
 internal static class ShorterList
 {
-    /// <summary>The warning about a key with items; null if there is no reason for one.</summary>
+    /// <summary>The warning for a key that holds a list; null if none is needed.</summary>
     /// <param name="key">The key.</param>
     /// <param name="root">The whole configuration; null if it is not available.</param>
     public static string? Warning(IConfigurationSection key, IConfiguration? root)

@@ -13,12 +13,13 @@ internal static class UnusedKeys
 {
     /// <param name="root">The content of the file.</param>
     /// <param name="substituted">The top-level keys that substitutions use.</param>
-    /// <param name="findings">Gets mistakes and warnings.</param>
+    /// <param name="findings">Collects mistakes and warnings.</param>
     public static void Find(HoconValue root, IReadOnlySet<string> substituted, FileFindings findings)
     {
         var used = new HashSet<string>(substituted, StringComparer.Ordinal) { SettingKeys.Root, "akka" };
 
-        // Akka's settings name the sections of dispatchers, mailboxes and transports.
+        // A section is also in use if an Akka setting refers to it, as for dispatchers, mailboxes and
+        // transports.
         var texts = HoconTree.Leaves(root.GetChildObject("akka"), "")
             .SelectMany(leaf => leaf.Value.IsArray() ? leaf.Value.GetArray() : [leaf.Value])
             .Select(value => value.GetString());

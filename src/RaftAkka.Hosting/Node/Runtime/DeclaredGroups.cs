@@ -11,25 +11,27 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
-/// The groups of one call, such as <c>AddRaft</c> or <c>WithRaftCluster</c>. Calls start one after the other,
-/// but the first must already know the servers of the later ones, so that a restore takes all groups or none.
+/// The groups that one call, such as <c>AddRaft</c> or <c>WithRaftCluster</c>, declares. Calls start in
+/// sequence, but the first must already know the servers of the later ones, so that all groups are restored
+/// or none.
 /// </summary>
 /// <param name="foresee">
-/// Plans the call's servers from the application's services, HOCON and files, and logs nothing. A group of
-/// which this node is only a client has null.
+/// Resolves the settings of the call's servers from the application's services, HOCON and files, and logs
+/// nothing. Returns null for a group of which this node is only a client.
 /// </param>
 internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles, RaftNodeSettings?[]> foresee)
 {
     private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, List<DeclaredGroups>> OfBuilder =
         [];
 
-    // Several hosts can be built from one collection of services.
+    // Keyed by provider, because several hosts can be built from one service collection.
     private readonly ConditionalWeakTable<IServiceProvider, RaftNodeSettings[]> _started = [];
 
     /// <summary>The journal with which the groups start; null if the call starts them itself.</summary>
     public string? JournalPluginId { get; init; }
 
-    /// <summary>The calls on an application's services, and on the builder of its actor system.</summary>
+    /// <summary>All calls that were made on an application's services or on its actor system's
+    /// builder.</summary>
     public static IEnumerable<DeclaredGroups> AllOf(IServiceProvider services)
     {
         var builder = services.GetService<AkkaConfigurationBuilder>();
@@ -44,7 +46,7 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
     {
         HoconCycles.Refuse(builder.Configuration.GetOrElse(Config.Empty));
 
-        // Akka logs its settings before any of these groups starts, so only the builder can prevent that.
+        // Hide secrets now: Akka logs its settings before any group starts, so only the builder can do it.
         var copies = LoggedSecrets.HiddenCopiesOf(builder.Configuration.GetOrElse(Config.Empty));
         if (!copies.IsEmpty) builder.AddHocon(copies, HoconAddMode.Prepend);
         LoggedSecrets.Prevent(builder.Configuration.GetOrElse(Config.Empty));
@@ -55,7 +57,8 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
     public void OnStarting(IServiceProvider services, RaftNodeSettings[] servers) =>
         _started.AddOrUpdate(services, servers);
 
-    /// <summary>The servers as they have started, or else as they would start now.</summary>
+    /// <summary>The settings with which the servers started, or else with which they would start
+    /// now.</summary>
     public IEnumerable<RaftNodeSettings> Servers(IServiceProvider services, Config hocon, ConfigFiles files)
     {
         if (_started.TryGetValue(services, out var started)) return started;
@@ -69,6 +72,6 @@ internal sealed class DeclaredGroups(Func<IServiceProvider, Config, ConfigFiles,
         }
     }
 
-    /// <summary>Marks the actor system of a builder with such calls.</summary>
+    /// <summary>Marks an actor system whose builder has declared groups.</summary>
     private sealed class HasCalls : Setup;
 }

@@ -13,9 +13,9 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
-/// Orders the stop of a node in a .NET host. After SIGTERM, the node is not ready, and serves for a delay in
-/// which load balancers notice that. Then the host stops its web server, which finishes its requests, and
-/// then the actor system. The <see cref="StopSteps"/> continue from there.
+/// Sequences the shutdown of a node in a .NET host. After SIGTERM, the node reports that it is not ready, but
+/// keeps serving until load balancers have had time to notice. Then the host stops its web server, which
+/// finishes its requests, and then the actor system. The <see cref="StopSteps"/> continue from there.
 /// </summary>
 /// <remarks>
 /// A host stops its services in the reverse order of their registration. <c>WebApplication</c> registers its
@@ -25,11 +25,12 @@ internal sealed class HostStop
 {
     private const string HookKey = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
 
-    /// <summary>Akka's own hook would run its whole shutdown before the host learns of the signal.</summary>
+    /// <summary>Disables Akka's hook, which would run the whole shutdown before the host sees the
+    /// signal.</summary>
     public static readonly Config Settings = $"{HookKey} = off";
 
-    // An earlier handler of the application would run after ours, too late to keep the node running. Only the
-    // first node of a process asks, because the next would find the first one's handler.
+    // Leave SIGHUP to a handler that the application registered earlier: it would run after ours, too late to
+    // keep the node running. Checked once per process, or a second node would find the first node's handler.
     private static readonly Lazy<bool> WasHangUpTaken = new(() => UnixSignals.IsTaken(UnixSignals.HangUp));
 
     private readonly ActorSystem _system;
@@ -50,16 +51,16 @@ internal sealed class HostStop
         (_hostTimeout, _start) = (settings.ShutdownTimeout, new UnfinishedStart(services, settings));
         (_runtime, _shutdown) = (NodeRuntime.Of(system), CoordinatedShutdown.Get(system));
 
-        // An application's setting may equal ours, so this compares the objects.
+        // Compare by reference, because the application may have set the same value itself.
         _replacesAkkasHook = ReferenceEquals(HookIn(system.Settings.Config), HookIn(Settings));
     }
 
     /// <summary>
     /// Call it while the host starts. .NET calls the handlers of a signal in the reverse order of their
-    /// registration, so ours then comes before the host's.
+    /// registration, so our handler then runs before the host's.
     /// </summary>
     /// <param name="system">The node.</param>
-    /// <param name="delay">Tells at SIGTERM how long the node should still serve.</param>
+    /// <param name="delay">Called at SIGTERM; returns how long the node should keep serving.</param>
     public static void Order(ActorSystem system, Func<TimeSpan> delay)
     {
         var services = ApplicationSystem.ServicesOf(system);
@@ -89,9 +90,9 @@ internal sealed class HostStop
     }
 
     /// <summary>
-    /// Lets the stop of the host, if there is one, wait longer for an actor system that is terminating. Akka
-    /// gives up after 10 s by default, and the process would then exit in the middle of the last steps.
-    /// After the host's <c>ShutdownTimeout</c>, it only waits for steps that run, and for no stuck actor.
+    /// Makes the host, if there is one, wait longer for an actor system that is terminating. Akka stops
+    /// waiting after 10 s by default, and the process would then exit in the middle of the last stop steps.
+    /// After the host's <c>ShutdownTimeout</c>, the wait covers only running steps, not stuck actors.
     /// </summary>
     /// <remarks>
     /// If two callers stop the host at once, only one of them runs its callbacks, and so only that one waits.
@@ -101,7 +102,8 @@ internal sealed class HostStop
         var setup = system.Settings.Setup.Get<DependencyResolverSetup>();
         if (!setup.HasValue || !system.Settings.CoordinatedShutdownTerminateActorSystem) return;
 
-        // After the host's stop, the callback would block this thread, which the termination may need.
+        // If the host has already stopped, the callback would run at once and block this thread, which the
+        // termination may need.
         var host = FindHost(setup.Value.DependencyResolver);
         if (host is not { ApplicationStopped.IsCancellationRequested: false }) return;
 
@@ -119,7 +121,8 @@ internal sealed class HostStop
         });
     }
 
-    // A journal needs no host, and a container may throw because it lacks the service or is disposed.
+    // Returns null without a host, which a journal does not need. A container may throw because it lacks the
+    // service or is disposed.
     public static IHostApplicationLifetime? FindHost(IDependencyResolver container)
     {
         try
@@ -135,7 +138,7 @@ internal sealed class HostStop
     private static object? HookIn(Config config) =>
         HoconTree.Find(config.Root, HookKey)?.Values.FirstOrDefault();
 
-    // Each signal has a thread of its own, so this wait blocks no pool, and a second signal ends it.
+    // Each signal gets its own thread, so this wait blocks no pool thread, and a second signal ends it.
     private void OnSignal()
     {
         _hasSigterm = true;
@@ -150,7 +153,7 @@ internal sealed class HostStop
         }
     }
 
-    // Akka's hook also stops the node at SIGHUP, which a host leaves to kill the process.
+    // Stops the node at SIGHUP, as Akka's hook does. A host ignores SIGHUP, so it would kill the process.
     private void OnHangUp(PosixSignalContext signal)
     {
         if (signal.Cancel) return;   // A later handler of the application has taken it.
@@ -169,7 +172,8 @@ internal sealed class HostStop
         _ = StopUnlessHostDoesAsync();
     }
 
-    // A stop during the start makes the host throw from Main, and the process would abort.
+    // Exits cleanly if the host is stopped during startup. The host then throws from Main, which would abort
+    // the process.
     private void ExitIfStartIsCanceled(IHostApplicationLifetime host)
     {
         var isFailure = _hasSigterm ? _ => false : _start.Examine();
@@ -186,9 +190,10 @@ internal sealed class HostStop
         }
     }
 
-    // An open stream can hold the web server for the host's whole time, and a program that waits for its
-    // actor system never stops its host. After SIGTERM, the hand-over must still come before a supervisor's
-    // SIGKILL. Otherwise hosted services may use the actors for as long as the host waits for them.
+    // Starts Akka's shutdown if the host has not done so in time: an open stream can hold up the web server
+    // for the whole ShutdownTimeout, and a program that waits for its actor system never stops its host.
+    // After SIGTERM, wait only half as long, so that the hand-over comes before a supervisor's SIGKILL.
+    // Otherwise hosted services may use the actors for as long as the host waits for them.
     private async Task StopUnlessHostDoesAsync()
     {
         var hurries = _hasSigterm && _replacesAkkasHook && _hostTimeout != Timeout.InfiniteTimeSpan;
@@ -197,7 +202,8 @@ internal sealed class HostStop
         await _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
     }
 
-    // With exit-clr, the shutdown's last phase is what ends the process, and never finishes.
+    // Also waits for termination: with exit-clr, the shutdown's last phase ends the process and never
+    // completes.
     private void StopActorSystem() => Task.WaitAny(
         [_shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance), _system.WhenTerminated],
         _shutdown.TotalTimeout);

@@ -9,7 +9,7 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Hosting.Runtime;
 
-/// <summary>Runs a server in a host of RaftAkka's, as long as the application runs.</summary>
+/// <summary>Runs a server in one of RaftAkka's own actor systems while the application runs.</summary>
 /// <param name="readPlan">Reads the settings.</param>
 /// <param name="services">The application's services.</param>
 /// <param name="clientStopped">Waits until the client that is hosted with the server has its last results.</param>
@@ -23,10 +23,11 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
 
     private readonly Lazy<ServerPlan> _plan = new(readPlan);   // Not here: the host reports mistakes first.
 
-    /// <summary>Gets the events of the node.</summary>
+    /// <summary>Receives the node's events.</summary>
     public Action<object>? OnEvent { get; init; }
 
-    /// <summary>The call of <c>AddRaft</c>; null if the plan already names the server's siblings.</summary>
+    /// <summary>The call of <c>AddRaft</c>; null if the plan already lists the node's other
+    /// servers.</summary>
     public DeclaredGroups? Call { get; init; }
 
     public ServerPlan Plan => _plan.Value;
@@ -36,10 +37,10 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     /// <summary>The changes of leader that the server learns of.</summary>
     public LeaderFeed Leaders { get; } = new();
 
-    /// <summary>The server's place in its host; null before its start.</summary>
+    /// <summary>The server in its host; null before its start.</summary>
     public HostedGroup? Group { get; private set; }
 
-    /// <summary>Asks the server; null before its start.</summary>
+    /// <summary>Sends requests to the server; null before its start.</summary>
     public LocalServer? Local { get; private set; }
 
     /// <summary>Why the server has failed; null if it has not.</summary>
@@ -70,11 +71,11 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
 
     public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
-        // The host stops its services at once if ServicesStopConcurrently is set.
+        // Wait for the client, because the host stops its services in parallel with ServicesStopConcurrently.
         await clientStopped().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (Group is not null) await Group.LeaveAsync(handsOver: true).ConfigureAwait(false);
 
-        // The host passes this on to the program, so that the process ends with an error and is started again.
+        // The host rethrows this exception, so that the process exits with an error and is restarted.
         if (Plan.StopsApplicationOnFailure && Failure is { } failure)
             throw new InvalidOperationException(
                 $"The application stopped because Raft server {Settings.Server} failed: {failure.Message}", failure);

@@ -22,11 +22,12 @@ internal static class Inspection
 
     public static bool IsRunning => Tools.Contains(EntryName);
 
-    /// <summary>Whether a tool is running, and the actor system has no way to or from another one.</summary>
+    /// <summary>Whether a tool is running, and the actor system cannot communicate with any other.</summary>
     public static bool IsIsolated(ActorSystem system) => IsRunning
         && (((ExtendedActorSystem)system).Provider is LocalActorRefProvider
             || Isolated.TryGetValue(system, out _));
 
-    /// <summary>For a system's only transport, if that has no socket and lets no singleton start.</summary>
+    /// <summary>Called by a system's only transport, if it opens no socket and lets no singleton
+    /// start.</summary>
     public static void MarkIsolated(ActorSystem system) => Isolated.TryAdd(system, null);
 }

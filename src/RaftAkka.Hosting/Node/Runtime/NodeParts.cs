@@ -3,13 +3,14 @@ namespace RaftAkka.Hosting.Runtime;
 /// <summary>A part of a node that other packages find in its <see cref="NodeRuntime"/>.</summary>
 internal interface INodePart;
 
-/// <summary>The surroundings that a test gives a node. Other nodes have none.</summary>
+/// <summary>The clock and directory that a test gives a node. Absent outside tests.</summary>
 internal interface ITestEnvironment : INodePart
 {
-    /// <summary>The time of reminders, in place of all clocks.</summary>
+    /// <summary>The current time for reminders, which overrides all clocks.</summary>
     DateTimeOffset Now { get; }
 
-    /// <summary>The temporary directory that takes the files of views; null if they keep their own.</summary>
+    /// <summary>The temporary directory for the files of views; null if views use their own
+    /// directories.</summary>
     string? Directory { get; }
 }
 
@@ -28,7 +29,7 @@ internal interface IReminderWork : INodePart
 /// <summary>A reminder that is not acknowledged.</summary>
 /// <param name="Id">New for each repetition and each replacement.</param>
 /// <param name="Time">Its due time; or the time of its next attempt, if it has failed.</param>
-/// <param name="Name">Its key and its recipient, for an error.</param>
+/// <param name="Name">Its key and its recipient, for error messages.</param>
 internal sealed record PendingReminder(Guid Id, DateTimeOffset Time, string Name)
 {
     /// <summary>
@@ -50,8 +51,8 @@ internal interface IViewWork : INodePart
     /// <summary>Waits until a view has the rows of all events so far.</summary>
     Task WaitForEndAsync(string name, CancellationToken token);
 
-    /// <summary>Builds a view from some events in several divisions, and compares the rows.</summary>
-    /// <returns>The message for the test; null if all builds have the same rows.</returns>
+    /// <summary>Builds a view from the same events in different batches, and compares the rows.</summary>
+    /// <returns>The test's failure message; null if all builds have the same rows.</returns>
     Task<string?> FindProblemAsync(
         string name, IReadOnlyList<GivenEvent> events, DateTimeOffset start, CancellationToken token);
 }

@@ -60,7 +60,7 @@ internal sealed class NodeRuntime : IExtension
     /// <returns>False if that was noted before.</returns>
     public bool BeginStop() => !Interlocked.Exchange(ref _isHostStopping, true);
 
-    /// <summary>Lets the host's stop wait for this node's journals. Further calls add no time.</summary>
+    /// <summary>Makes a stopping host wait for this node's journals. Further calls have no effect.</summary>
     public void HoldHostForJournals()
     {
         if (!Interlocked.Exchange(ref _holdsHost, true))
@@ -72,7 +72,8 @@ internal sealed class NodeRuntime : IExtension
     /// <param name="action">Returns soon, with a task for whatever takes longer.</param>
     /// <param name="configured">The time that the user's settings add to the step's limit.</param>
     /// <exception cref="InvalidOperationException">
-    /// The actor system has terminated. An action that frees something has run.
+    /// The actor system has terminated. If the action frees a resource, it has been run before this is
+    /// thrown.
     /// </exception>
     public void OnStop(StopStep step, Func<Task> action, TimeSpan configured = default) =>
         _stop.Add(step, action, configured);

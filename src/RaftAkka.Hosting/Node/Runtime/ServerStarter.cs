@@ -36,13 +36,13 @@ internal sealed record ServerStarter(
     /// <summary>The settings of the logger of a new host with a port.</summary>
     public string Logger { get; init; } = ForwardingLogger.Hocon;
 
-    /// <summary>The heap that the machine needs, if it claims none itself.</summary>
+    /// <summary>The heap share that the state machine needs, if it does not claim one itself.</summary>
     public MemoryShare? Memory { get; init; }
 
-    /// <summary>What is suspicious in the settings. The host logs it, also if the start fails.</summary>
+    /// <summary>Warnings about the settings. The host logs them even if the start fails.</summary>
     public IEnumerable<string> Warnings { get; init; } = [];
 
-    /// <summary>Gets the node's events, one at a time.</summary>
+    /// <summary>Receives the node's events, one at a time.</summary>
     public Action<HostedGroup, object>? OnEvent { get; init; }
 
     /// <summary>Checks the certificates, finds or starts the host, and starts the server in it.</summary>

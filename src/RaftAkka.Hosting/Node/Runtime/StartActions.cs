@@ -9,8 +9,9 @@ namespace RaftAkka.Hosting.Runtime;
 internal static class StartActions
 {
     /// <summary>
-    /// Runs an action at the start of the actor system. After a signal, the shutdown runs beside that start.
-    /// An action can then fail, also because an earlier one has, which must not turn the stop into a crash.
+    /// Runs an action when the actor system starts. After a signal, the shutdown runs concurrently with
+    /// startup, so the action may fail, perhaps because an earlier one did. Such a failure is only logged, to
+    /// avoid a crash.
     /// </summary>
     public static AkkaConfigurationBuilder WithStart(
         this AkkaConfigurationBuilder builder, Action<ActorSystem, IActorRegistry> start) =>

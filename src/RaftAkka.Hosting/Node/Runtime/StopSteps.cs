@@ -19,11 +19,12 @@ namespace RaftAkka.Hosting.Runtime;
 /// </remarks>
 internal static class StopSteps
 {
-    /// <summary>The application's actors and its client still work, so a service can finish.</summary>
+    /// <summary>Runs while the application's actors and client still work, so a service can finish.</summary>
     public static readonly InPhase StopLeaderServices =
         new(PhaseBeforeServiceUnbind, "stop-leader-services", Seconds(1)) { IsRequired = true };
 
-    /// <summary>Tells the other nodes that this one stops, in case that they stop at the same time.</summary>
+    /// <summary>Tells the other nodes that this one is stopping, in case they stop at the same
+    /// time.</summary>
     public static readonly InPhase AnnounceDeparture =
         new(PhaseBeforeServiceUnbind, "announce-departure", Seconds(3));
 
@@ -31,35 +32,37 @@ internal static class StopSteps
     public static readonly InPhase TransferLeadership =
         new(PhaseBeforeServiceUnbind, "transfer-leadership", Seconds(1));
 
-    /// <summary>A reminder that was sent from now on could wake an entity that is about to move.</summary>
+    /// <summary>Stops sending reminders, which could wake an entity that is about to move.</summary>
     public static readonly InPhase StopReminders =
         new(PhaseServiceUnbind, "stop-reminders", Seconds(1)) { IsRequired = true };
 
     /// <summary>
-    /// For the clients in the application's own actor system. The application takes no more requests, and the
-    /// actors that wait for the open calls still run.
+    /// Drains the clients in the application's own actor system. In this phase, the application accepts no
+    /// more requests, but the actors that wait for pending calls still run.
     /// </summary>
     public static readonly InPhase DrainClients = new(PhaseServiceRequestsDone, "drain-clients", Seconds(1));
 
     /// <summary>
-    /// Akka moves the entities in this phase, and then the singletons. The oldest node must not offer those
-    /// to a node that stops, too.
+    /// Akka moves the entities in this phase, and then the singletons. The oldest node waits here, because it
+    /// must not hand the singletons over to a node that is also stopping.
     /// </summary>
     public static readonly InPhase AwaitYoungerNodes =
         new(PhaseClusterShardingShutdownRegion, "await-younger-nodes", Seconds(8));
 
-    /// <summary>Otherwise the entities' last reminders would come again.</summary>
+    /// <summary>Stores pending acknowledgements, or the entities' last reminders would be
+    /// redelivered.</summary>
     public static readonly InPhase StoreAcknowledgements =
         new(PhaseClusterLeave, "store-acknowledgements", Seconds(1));
 
     /// <summary>
-    /// After this phase, the node answers no shard coordinator. A coordinator that has not heard of the exit
-    /// would place no shard until its <c>updating-state-timeout</c>.
+    /// Waits for the older nodes, because after this phase the node no longer replies to shard coordinators.
+    /// A coordinator that has not heard of the exit would allocate no shard until its
+    /// <c>updating-state-timeout</c>.
     /// </summary>
     public static readonly InPhase AwaitOlderNodes =
         new(PhaseClusterExiting, "await-older-nodes", Seconds(8));
 
-    /// <summary>A projection that outlasts its journal would log each call as a failure.</summary>
+    /// <summary>Projections stop before their journal, or they would log each call as a failure.</summary>
     public static readonly InPhase StopProjections =
         new(PhaseBeforeActorSystemTerminate, "stop-projections", Seconds(1)) { IsRequired = true };
 
@@ -68,9 +71,9 @@ internal static class StopSteps
         new(PhaseBeforeActorSystemTerminate, "stop-views", Seconds(4)) { IsRequired = true };
 
     /// <summary>
-    /// For a server in the application's own actor system. It never leads again, so this comes as late as it
-    /// still has remoting. Each other server finishes its backups in the step that stops it.
-    /// Both then replace deleted files, and save the application's state machine.
+    /// For a server in the application's own actor system. The server never leads again afterwards, so this
+    /// is the last phase in which it still has remoting. Any other server finishes its backups in the step
+    /// that stops it. Both kinds then replace deleted files, and save the application's state machine.
     /// </summary>
     public static readonly InPhase FinishBackups =
         new(PhaseBeforeActorSystemTerminate, "finish-backups", Seconds(1));
@@ -82,15 +85,16 @@ internal static class StopSteps
     public static readonly InPhase StopHostedGroups =
         new(PhaseBeforeActorSystemTerminate, "stop-hosted-groups", Seconds(5));
 
-    /// <summary>Frees their ports and directories at once, if the step before has not run or ended.</summary>
+    /// <summary>Frees those groups' ports and directories, if the previous step has not completed.</summary>
     public static readonly AfterUserActors CloseHostedGroups = new("close-hosted-groups", Seconds(5));
 
     /// <summary>Drains and stops each journal of <c>WithRaftPersistence</c>.</summary>
     public static readonly AfterUserActors StopJournals = new("stop-journals", Seconds(30));
 
     /// <summary>
-    /// No earlier, because the singletons and entities of a downed node can run until the very end. The limit
-    /// is well within the 10 s for which the coordinated shutdown waits for the actor system by default.
+    /// Runs this late because the singletons and entities of a downed node can run until the very end. The
+    /// limit is well within the 10 s for which the coordinated shutdown waits for the actor system by
+    /// default.
     /// </summary>
     public static readonly AfterAllActors ReleaseLeases = new("release-leases", Seconds(3));
 

@@ -18,7 +18,7 @@ namespace RaftAkka.Hosting.Runtime;
 /// </summary>
 internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
 {
-    // Only the start adds to these, and Akka.Hosting starts actors one after the other.
+    // These only grow during startup, when Akka.Hosting runs its start actions one after the other.
     private readonly ConcurrentDictionary<string, IRaftServer> _servers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftClient> _clients = new(StringComparer.Ordinal);
     private readonly ConcurrentQueue<HostedSystem> _beside = new();
@@ -31,7 +31,8 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
     public IRaftServer? FindServer(string group) => _servers.GetValueOrDefault(group);
 
     /// <summary>
-    /// A server beside the actor system; for an empty name, that of the default group or else the only one.
+    /// Finds a server that runs in a separate actor system. An empty name means the default group's server,
+    /// or else the only server.
     /// </summary>
     public HostedServer? FindHosted(string group) => FindServer(group is "" ? "raft" : group) as HostedServer
         ?? (group is "" && _beside.OfType<HostedServer>().ToArray() is [var only] ? only : null);
@@ -79,7 +80,8 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
             Application = application,
             OnEvent = message =>
             {
-                // Akka's shutdown would only log an exception, and the process would end with 0.
+                // Set the exit code: Akka's shutdown would only log an exception, and the process would exit
+                // with 0.
                 if (message is RaftNodeFailed && plan.StopsApplicationOnFailure) Environment.ExitCode = 1;
                 application.EventStream.Publish(message);
             },
@@ -123,7 +125,8 @@ internal sealed class SystemGroups(ActorSystem application, NodeRuntime runtime)
         runtime.OnStop(
             StopSteps.CloseHostedGroups, () => hosted.DisposeAsync().AsTask(), hosted.BackupsLimit);
 
-        // A server waits for all clients to drain, also for later ones. They have extended the phase.
+        // Allow the whole phase, because a server waits for all clients to drain, including clients added
+        // later. The clients have extended the phase's timeout.
         var step = StopSteps.StopHostedGroups;
         runtime.OnStop(
             step, () => hosted.StoppedAsync(CancellationToken.None), CoordinatedShutdown.Get(application).Timeout(step.Phase));

@@ -1,9 +1,9 @@
 namespace RaftAkka.Hosting.Runtime;
 
 /// <summary>
-/// Paces a loop that checks timeouts: four ticks a second while work is open, and otherwise one. Waking the
-/// threads costs an idle process more than the work of a tick. So ticks also fall on the multiples of their
-/// interval, where the loops of a process share a wake-up.
+/// Paces a loop that checks timeouts: four ticks a second while work is pending, and otherwise one. Waking
+/// threads costs an idle process more than the work of a tick. So ticks are also aligned to multiples of
+/// their interval, which lets all loops of a process share one wake-up.
 /// </summary>
 internal sealed class TickTimer(TimeProvider clock)
 {
@@ -12,7 +12,7 @@ internal sealed class TickTimer(TimeProvider clock)
 
     private TaskCompletionSource _woken = NewSignal();
 
-    /// <summary>The time by which .NET's timers count.</summary>
+    /// <summary>The clock that .NET's timers use.</summary>
     public Func<long> Milliseconds { get; init; } = static () => Environment.TickCount64;
 
     /// <summary>The time from now to the next multiple of an interval; never zero.</summary>
@@ -20,15 +20,15 @@ internal sealed class TickTimer(TimeProvider clock)
         interval - new TimeSpan(nowMilliseconds * TimeSpan.TicksPerMillisecond % interval.Ticks);
 
     /// <summary>
-    /// Brings the next tick within <see cref="Interval"/>. Call it on any thread once a tick would find new
-    /// work, and in each tick that leaves work open.
+    /// Makes the next tick occur within <see cref="Interval"/>. Call it on any thread once a tick would find
+    /// new work, and in each tick that leaves work pending.
     /// </summary>
     public void Wake() => Volatile.Read(ref _woken).TrySetResult();
 
-    /// <summary>Forgets the calls of <see cref="Wake"/>, and says whether there were any.</summary>
+    /// <summary>Clears the pending calls of <see cref="Wake"/>, and returns whether there were any.</summary>
     public bool TakeWake() => Interlocked.Exchange(ref _woken, NewSignal()).Task.IsCompleted;
 
-    /// <summary>Waits for the next tick. Only for one loop.</summary>
+    /// <summary>Waits for the next tick. Only one loop may call this.</summary>
     public async Task NextAsync()
     {
         var woken = _woken.Task;
@@ -37,11 +37,11 @@ internal sealed class TickTimer(TimeProvider clock)
 
         await DelayAsync(Interval).ConfigureAwait(false);
 
-        // Before the tick, which finds the work of all earlier calls.
+        // Clear the signal before the tick, which will find the work of all earlier calls of Wake.
         TakeWake();
     }
 
-    // Callers of Wake hold locks.
+    // Continuations run asynchronously, because callers of Wake hold locks.
     private static TaskCompletionSource NewSignal() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -26,17 +26,17 @@ internal static class UnreadSecrets
     /// <param name="services">The application's services; null if it has none.</param>
     /// <param name="own">The section that this call has read; null if there is none.</param>
     /// <param name="config">The HOCON with which its group starts.</param>
-    /// <param name="cure">The sentences that say where this call takes a secret.</param>
+    /// <param name="cure">The error's advice on where this call reads a secret from.</param>
     /// <exception cref="RaftConfigurationException">The group would start without such a setting.</exception>
     public static void Refuse(IServiceProvider? services, string? own, Config config, string cure)
     {
-        // WithRaftCluster also calls WithRaftPersistence, for the same journal.
+        // Count calls for the same journal once, because WithRaftCluster also calls WithRaftPersistence.
         var calls = services is null ? [] : DeclaredGroups.AllOf(services);
         if (calls.DistinctBy(call => call.JournalPluginId ?? (object)call).Count() == 1)
             Refuse(services, Sections, own, config, cure);
     }
 
-    /// <summary>The same for sections that no other call can have read.</summary>
+    /// <summary>Checks the given sections, which no other hosting call can have read.</summary>
     public static void Refuse(
         IServiceProvider? services, IEnumerable<string> sections, string? own, Config config, string cure)
     {

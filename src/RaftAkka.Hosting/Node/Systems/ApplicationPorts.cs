@@ -16,7 +16,7 @@ internal static class ApplicationPorts
     /// <param name="ofRaft">The group's HOCON.</param>
     public static void Watch(ActorSystem application, Config ofRaft)
     {
-        // Only servers need the rules, so a client may not know them.
+        // Does nothing without access rules: only servers need them, so a client may not have them.
         if (RemotingPorts.HasOwnTransport(application)
             && TlsSettings.From(application.Settings.Config) is { } own
             && TlsSettings.From(ofRaft) is { HasSecret: false, Access.IsEmpty: false } tls)

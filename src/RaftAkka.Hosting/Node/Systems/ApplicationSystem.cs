@@ -14,7 +14,7 @@ namespace RaftAkka.Hosting.Systems;
 
 /// <summary>
 /// What Raft adds to the application's own actor system: the serializer of its own messages, and its own dispatchers. The
-/// settings for the application's messages, transport and failure detectors remain.
+/// settings for the application's messages, transport and failure detectors stay unchanged.
 /// </summary>
 internal static class ApplicationSystem
 {

@@ -13,7 +13,8 @@ namespace RaftAkka.Hosting.Systems;
 /// </summary>
 internal static class HostLogger
 {
-    /// <summary>An application with services, whose loggers get the log.</summary>
+    /// <summary>Creates the owner for an application with services, whose loggers get the log
+    /// events.</summary>
     /// <param name="application">Its actor system or its services.</param>
     /// <param name="loggers">Its loggers.</param>
     public static HostOwner OwnerOf(object application, ILoggerFactory loggers) => new(application, logged => Write(loggers, logged));
@@ -29,7 +30,8 @@ internal static class HostLogger
         log.Log(level, id, cause, "{Message}", GroupOf(logged) + message);
     }
 
-    // An ILogger does not get the actor's path, and the groups of a process usually have the same server ids.
+    // The group's name as a message prefix. An ILogger does not get the actor's path, and the groups of a
+    // process usually have the same server ids.
     private static string GroupOf(LogEvent logged)
     {
         if (logged.LogSource.Split("/user/", 2) is not [_, var path]) return "";
@@ -39,7 +41,8 @@ internal static class HostLogger
         return end > 0 && path[..end] is not ("raft" or ['$', ..]) and var group ? $"group {group}: " : "";
     }
 
-    // Akka.Remote warns at every attempt to reach a dead peer, several times a second. Raft logs once what follows from it.
+    // Demotes Akka's own messages to Debug: Akka.Remote warns at every attempt to reach a dead peer, several
+    // times a second. Raft logs the consequence once.
     private static LogLevel LevelOf(LogEvent logged) => logged.LogLevel() switch
     {
         _ when RemotingNoise.Includes(logged) => LogLevel.Debug,

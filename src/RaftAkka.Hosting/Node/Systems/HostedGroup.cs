@@ -33,7 +33,7 @@ internal sealed class HostedGroup : IRaftServer
     /// <param name="application">The application's actor system or services.</param>
     /// <param name="settings">Its valid settings.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
-    /// <param name="onEvent">Gets the node's events, one at a time.</param>
+    /// <param name="onEvent">Receives the node's events, one at a time.</param>
     /// <param name="share">Its share in the host; null in the application's own actor system.</param>
     public HostedGroup(
         RaftHost host, object application, RaftNodeSettings settings, Func<IStateMachine> machine,
@@ -62,11 +62,12 @@ internal sealed class HostedGroup : IRaftServer
         Node = StartNode(host.Groups[settings.Group.Value]);
         _nodeEnded = Node.WatchAsync();
 
-        // Endpoints and clients select the node's actors by path. Before these exist, a request is lost.
+        // Wait for the node's actors: endpoints and clients select them by path, so an earlier request is
+        // lost.
         AskAsync(new Identify(null), StopTimeout).Wait();
     }
 
-    /// <summary>How long a synchronous end waits for a server or an actor system.</summary>
+    /// <summary>How long a blocking stop waits for a server or an actor system.</summary>
     public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The time that the transfer of the leadership may add to a stop.</summary>
@@ -94,11 +95,11 @@ internal sealed class HostedGroup : IRaftServer
     public GroupHealth Health { get; }
 
     /// <summary>
-    /// Ends when the server takes part in its group, after its latest start; a stop cancels it.
+    /// Completes when the server takes part in its group after its latest start. A stop cancels it.
     /// </summary>
     public Task Ready => _ready.Task;
 
-    /// <summary>Ends with the cause if the server fails.</summary>
+    /// <summary>Completes with the cause if the server fails.</summary>
     public Task<Exception> Failed => _failed.Task;
 
     /// <summary>Why the server has failed; null if it has not.</summary>
@@ -172,7 +173,7 @@ internal sealed class HostedGroup : IRaftServer
     private async Task AskAsync(object question, TimeSpan timeout) =>
         await ((Task)Node.Ask(question, timeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    // Akka.Remote keeps the reference for a path, so a group that comes back has to use its former actor.
+    // Akka.Remote caches the actor reference for each path, so a restarted group must reuse its former actor.
     private IActorRef StartNode(LocalGroup group)
     {
         if (group.Node is not { } former)
@@ -196,7 +197,7 @@ internal sealed class HostedGroup : IRaftServer
         _ready.TrySetCanceled();
         if (isForGood && Share!.LeaveIfLast() is not null) return;   // The node ends with the host.
 
-        // A node that has failed ends instead, and has closed its files only then.
+        // A failed node terminates instead of pausing, and its files are only closed once it has terminated.
         var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         IsStopped = Failure is null;
         if (IsStopped) Node.Tell(new PauseNode(paused));
@@ -217,7 +218,7 @@ internal sealed class HostedGroup : IRaftServer
 
     private void OnEvent(object message, Action<HostedGroup, object>? onEvent)
     {
-        // Akka's own text is only "Exception during creation".
+        // Report the root cause, because Akka's own message is only "Exception during creation".
         if (message is RaftNodeFailed { Cause: ActorInitializationException wrapper } unborn)
             message = unborn with
             {

@@ -74,7 +74,7 @@ internal static class ServerHosts
         return share;
     }
 
-    // Akka reads the set for each message and without a lock, so it is replaced and not changed.
+    // Replace the set instead of mutating it, because Akka reads it for each message without a lock.
     private static void TrustSelections(RaftHost host, RaftNodeSettings server)
     {
         if (RemoteProvider.SettingsOf(host.System) is not { } remote) return;
@@ -105,7 +105,7 @@ internal static class ServerHosts
                 + $"differs in {string.Join(", ", differences)}. The server did not start. Give both groups "
                 + "the same values, or different ports.";
 
-        // Only that filter knows for which group a message is, and so which access rules apply.
+        // Only the "raft" inbound filter knows a message's group, and so which access rules apply.
         return host.System.Settings.Config.GetString("akka.remote.dot-netty.tcp.inbound-messages") == "raft"
             ? null
             : "groups only share a port with akka.remote.dot-netty.tcp.inbound-messages = raft, the default. "

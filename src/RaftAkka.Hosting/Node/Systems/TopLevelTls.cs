@@ -7,8 +7,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting.Systems;
 
 /// <summary>
-/// The top-level <c>raft</c> of an application's HOCON does not reach a journal, which has its own section. A
-/// user can easily secure the first, and believe that the second is safe.
+/// Detects TLS settings in the top-level <c>raft</c> section that do not reach a journal, which has its own
+/// section. A user can easily set up TLS at the top level, and believe that the journal is secured.
 /// </summary>
 internal static class TopLevelTls
 {
@@ -16,7 +16,7 @@ internal static class TopLevelTls
 
     /// <param name="application">The application's actor system.</param>
     /// <param name="ofGroup">The group's HOCON.</param>
-    /// <param name="path">The section in which the user writes that.</param>
+    /// <param name="path">The path of the section that holds the group's HOCON.</param>
     /// <exception cref="RaftConfigurationException">
     /// A setting at the top level does not apply to the group.
     /// </exception>
