@@ -4,8 +4,8 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Catalog;
 
-/// <summary>One fact about the application. No command interprets its value.</summary>
-/// <param name="Name">Its kind, a slash, and its subject.</param>
+/// <summary>A value that the application records about itself. No journal command interprets it.</summary>
+/// <param name="Name">The entry's kind and subject, as <c>kind/subject</c>.</param>
 /// <param name="Value">JSON.</param>
 internal sealed record CatalogEntry(string Name, ReadOnlyMemory<byte> Value)
 {

@@ -42,7 +42,7 @@ internal sealed record CatalogPage(
 /// <summary>The catalog's header: everything but its entries.</summary>
 /// <param name="Revision">The number of commands that have changed it.</param>
 /// <param name="UnlistedThrough">
-/// Up to this offset, the events are older than the catalog or imported, so their writers have not listed
-/// their classes.
+/// The events up to this offset predate the catalog or were imported, so their writers have not recorded the
+/// event classes in the catalog.
 /// </param>
 internal readonly record struct CatalogHead(long Revision, long UnlistedThrough);

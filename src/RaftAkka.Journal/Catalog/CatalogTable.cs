@@ -76,7 +76,8 @@ internal sealed class CatalogTable(IStateWriter state, Counters counters)
     }
 
     /// <summary>
-    /// Call it at the end of an import, because no instance has listed the classes of imported events.
+    /// Marks all events so far as unlisted. Call it at the end of an import, because no instance has recorded
+    /// the classes of imported events.
     /// </summary>
     public void OnImported()
     {

@@ -5,11 +5,11 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>Stores events at their own offsets, and closes the journal to applications.</summary>
+/// <summary>Stores events at their original offsets, and locks applications out of the journal.</summary>
 /// <param name="After">The last offset that the journal must have.</param>
-/// <param name="LastOffset">Its last offset afterwards.</param>
+/// <param name="LastOffset">The journal's last offset after this command.</param>
 /// <param name="Items">The <see cref="ImportItem"/>s.</param>
-/// <param name="Gap">A gap that follows them.</param>
+/// <param name="Gap">A gap that follows the items.</param>
 internal sealed record ImportEvents(
     long After, long LastOffset, ReadOnlyMemory<byte> Items = default, Gap? Gap = null) : JournalCommand
 {
@@ -31,7 +31,7 @@ internal sealed record ImportProjections(PairPage Pairs) : JournalCommand
 /// <summary>Opens the journal to applications again, if it has this last offset.</summary>
 internal sealed record EndImport(long LastOffset) : JournalCommand;
 
-/// <summary>Reads a page also while an import is unfinished.</summary>
+/// <summary>Reads a page even while an import is unfinished.</summary>
 internal sealed record ReadImported(ReadPage Read) : JournalQuery<Page>
 {
     public override ReadOnlyMemory<byte> Scope => Read.Scope;
@@ -43,16 +43,18 @@ internal sealed record ExportProjections(ReadOnlyMemory<byte> After) : JournalQu
 /// <summary>Reads a page of command ids after an offset. The last page is empty.</summary>
 internal sealed record ExportCommandIds(long After) : JournalQuery<Page>;
 
-/// <summary>The journal does not end at this offset, or has the next event's number or command id.</summary>
+/// <summary>
+/// The journal does not end at this offset, or already has the next event's sequence number or command id.
+/// </summary>
 internal sealed record ImportConflict(long After) : JournalRefusal;
 
-/// <summary>No import is unfinished, or the records are beyond the events that it has stored.</summary>
+/// <summary>No import is in progress, or the records refer to offsets beyond the imported events.</summary>
 internal sealed record NotImporting : JournalRefusal;
 
 /// <summary>An event of an import with its offset, or the highest sequence number of an id.</summary>
 internal readonly ref struct ImportItem
 {
-    /// <summary>Null if the item is no event, and only raises its id's highest number.</summary>
+    /// <summary>Null if the item is not an event, and only raises its id's highest sequence number.</summary>
     public long? Offset { get; private init; }
 
     public ReadOnlySpan<byte> Id { get; private init; }

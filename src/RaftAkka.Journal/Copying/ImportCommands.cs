@@ -18,7 +18,8 @@ internal sealed class ImportCommands(
 
         closed.Take();
 
-        // The tail of the live queries has no holes, so they continue from the state.
+        // Reset the live queries' in-memory tail, which must have no holes in its offsets. The queries then
+        // continue from the state.
         polls.OnOpened(counters);
         var idsByOffset = Page.ReadItems(import.CommandIds ?? default).ToDictionary();
         for (var items = new Unpacker(import.Items.Span); items.HasMore;)
@@ -37,7 +38,7 @@ internal sealed class ImportCommands(
     /// <summary>An import keeps the offsets, so the state of projections stays valid as it is.</summary>
     public JournalReply Import(ImportProjections import)
     {
-        // A projection beyond the end would skip later events.
+        // Reject a projection whose offset is beyond the journal's end: it would skip later events.
         var pairs = import.Pairs.ReadPairs();
         if (!closed.IsHeld || pairs.Exists(pair => pair.Key.StartsWith(Keys.Projection([]))
             && ProjectionRecord.Decode(pair.Value).Offsets.Max() > counters.LastOffset))
@@ -71,7 +72,7 @@ internal sealed class ImportCommands(
     private bool TryStore(
         ReadOnlySpan<byte> name, EventFields next, long offset, ReadOnlySpan<byte> commandId)
     {
-        // A source may have committed the events of an id in another order than that of their numbers.
+        // The source journal may have committed an id's events out of sequence number order.
         var id = ids.FindOrAdd(name);
         var index = new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(id.Record.Number, next.SequenceNr);
         if (next.SequenceNr <= id.Highest
@@ -86,7 +87,8 @@ internal sealed class ImportCommands(
         return true;
     }
 
-    // The numbers below an id's lowest event count as deleted. A recovery without its snapshot checks that.
+    // The sequence numbers below an id's lowest event count as deleted. An actor that recovers without its
+    // snapshot checks DeletedTo.
     private void SetDeletedTo(ReadOnlySpan<byte> name, KnownId id, long sequenceNr) =>
         (id.Record = id.Record with { DeletedTo = sequenceNr }).Write(state, name);
 }

@@ -6,25 +6,26 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>Reads a page of <see cref="KeyGroup"/>s, from the number of an id and a key on.</summary>
+/// <summary>Reads a page of <see cref="KeyGroup"/>s, starting at an id's number and a key.</summary>
 internal sealed record ExportKeys(long Owner, ReadOnlyMemory<byte> From) : JournalQuery<KeyPage>;
 
-/// <summary>Some <see cref="KeyGroup"/>s, and the query for the next. The last page is empty.</summary>
+/// <summary>A page of <see cref="KeyGroup"/>s, and the next query. The last page is empty.</summary>
 internal sealed record KeyPage(ExportKeys Next, ReadOnlyMemory<byte> Groups);
 
 /// <summary>Stores the groups that <see cref="ExportKeys"/> has read.</summary>
 internal record ImportKeys(ReadOnlyMemory<byte> Groups) : JournalCommand;
 
-/// <summary>The same at feature level 7, where a group may have the hashes of erased keys.</summary>
+/// <summary>The form of <c>ImportKeys</c> at feature level 7, which may have hashes of erased keys.</summary>
 internal sealed record ImportKeysWithHashes(ReadOnlyMemory<byte> Groups) : ImportKeys(Groups);
 
 /// <summary>
-/// Copies the revisions and keys of aggregates. Generated keys stay behind: their calls have ended with the
-/// application.
+/// Exports and imports the revisions and idempotency keys of aggregates. Generated keys are left out, because
+/// their calls ended when the application stopped.
 /// </summary>
 internal sealed class KeyCopies(IStateWriter state, Counters counters, IdTable ids, OutcomeTable outcomes)
 {
-    // A copy compares whole groups, also those of an earlier release's file. So these two never change.
+    // These two limits must never change: a journal copy compares whole groups, including groups in a file
+    // that an earlier release exported.
     private const int GroupKeysMax = 500;
     private const int GroupOutcomeBytes = 64 * 1024;
 

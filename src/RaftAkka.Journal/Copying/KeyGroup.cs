@@ -4,13 +4,13 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>A caller's key in a copy.</summary>
+/// <summary>A caller's idempotency key in a journal export.</summary>
 /// <param name="Text">The key.</param>
-/// <param name="Record">Its expiry counts from the time of the copy, and is 0 if that has passed.</param>
+/// <param name="Record">Its expiry is relative to the time of the export, and is 0 if it has passed.</param>
 /// <param name="Outcome">Empty if it has expired.</param>
 internal sealed record CopiedKey(string Text, KeyRecord Record, byte[] Outcome);
 
-/// <summary>An aggregate's revision and some of its callers' keys, in a copy.</summary>
+/// <summary>An aggregate's revision and some of its callers' idempotency keys, in a journal export.</summary>
 internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
 {
     /// <summary>
@@ -20,7 +20,7 @@ internal sealed record KeyGroup(byte[] Id, long Revision, List<CopiedKey> Keys)
 
     public static KeyGroup OfHashes(List<CopiedKey> hashes) => new(Id: [], Revision: 0, hashes);
 
-    /// <exception cref="InvalidDataException">The bytes are no groups.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not valid groups.</exception>
     public static List<KeyGroup> ReadAll(ReadOnlySpan<byte> bytes, bool mayHaveHashes = false)
     {
         var all = new List<KeyGroup>();

@@ -13,7 +13,7 @@ internal sealed record ExportMarks(ReadOnlyMemory<byte> After) : JournalQuery<Pa
 /// <summary>Stores the pairs that <see cref="ExportMarks"/> has read.</summary>
 internal sealed record ImportMarks(PairPage Pairs) : JournalCommand;
 
-/// <summary>The marks of erased ids in a copy: pairs of an id's hash and its stored mark.</summary>
+/// <summary>The erase marks in a journal export, as pairs of an id's hash and its stored mark.</summary>
 internal static class MarkCopies
 {
     /// <summary>Answers the query. It leaves out the marks that have only an offset.</summary>

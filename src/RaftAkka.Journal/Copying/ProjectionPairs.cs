@@ -7,7 +7,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>The state of projections in a copy: their keys and values, as they are stored.</summary>
+/// <summary>Projection state in a journal export, as raw key-value pairs.</summary>
 internal static class ProjectionPairs
 {
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
@@ -46,7 +46,7 @@ internal static class ProjectionPairs
     public static bool NeedsCatalog(byte[] key) =>
         ProjectionFeed.Owns(key) || key is [(byte)'P', (byte)'e', ..];
 
-    /// <exception cref="InvalidDataException">A pair is incomplete, or not of a projection.</exception>
+    /// <exception cref="InvalidDataException">A pair is incomplete, or is not projection state.</exception>
     public static void Check(PairPage page)
     {
         foreach (var (key, value) in page.ReadPairs())
@@ -71,7 +71,7 @@ internal static class ProjectionPairs
             throw new InvalidDataException("a projection has an invalid deleted event or notice");
     }
 
-    // Its counts must have room to grow, or a server could not read the record again.
+    // The record's counts must have room to grow, or a server could later fail to decode it.
     private static void CheckRecord(ReadOnlySpan<byte> name, byte[] value)
     {
         if (!ProjectionRecord.IsName(name)

@@ -7,14 +7,14 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Copying;
 
 /// <summary>
-/// The state of views in a copy: their holds, skips and kept events, and the locations of their files, which
-/// a purge must know. The target's holds get a new token, so every file is rebuilt, and needs no notices.
+/// View state in a journal export: holds, skips, kept events, and the locations of view files, which a purge
+/// needs. An import gives each hold a new token, so every view file is rebuilt and needs no erase notices.
 /// </summary>
 internal sealed class ViewPairs(
     IStateWriter state, Counters counters, ImportLock closed, HoldTable holds, KeptEvents kept)
 {
     /// <summary>Answers the query. The page refers to the buffer <paramref name="items"/>.</summary>
-    /// <exception cref="InvalidDataException">The copy would have events of an erased id.</exception>
+    /// <exception cref="InvalidDataException">The export would contain events of an erased id.</exception>
     public static PairPage Read(ExportViews query, IStateReader state, Packer items)
     {
         if (KeptEvents.HasUnfinishedErase(state))
@@ -28,7 +28,7 @@ internal sealed class ViewPairs(
         return new PairPage(items.WrittenMemory);
     }
 
-    /// <exception cref="InvalidDataException">A pair is incomplete, or not of a view.</exception>
+    /// <exception cref="InvalidDataException">A pair is incomplete, or is not view state.</exception>
     public static void Check(PairPage page)
     {
         foreach (var (key, value) in page.ReadPairs())
@@ -59,7 +59,7 @@ internal sealed class ViewPairs(
 
     private static bool IsSkip(ReadOnlySpan<byte> key) => key.StartsWith(ViewKeys.Skips);
 
-    // Only what stays the same while a copy of the application runs.
+    // Exports only the fields that do not change while an instance of the application runs.
     private static ReadOnlySpan<byte> Exported(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (IsKept(key) || IsSkip(key)) return value;

@@ -7,8 +7,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Decisions;
 
 /// <summary>
-/// Applies the aggregates' write. Its conditions alone keep rival copies of an aggregate correct, so all of
-/// them are checked before anything is stored.
+/// Applies <c>StoreDecisions</c>. Only its preconditions keep concurrent instances of one aggregate
+/// consistent, so all of them are checked before anything is stored.
 /// </summary>
 internal sealed class DecisionCommands(
     Counters counters, IdTable ids, CommandIdTable commandIds, OutcomeTable outcomes, EventCommands events,
@@ -64,7 +64,7 @@ internal sealed class DecisionCommands(
 
     private WriterConflict? FindConflict(StoreDecisions write, KnownId? id)
     {
-        // An entity can leave a snapshot that is ahead of its events, and would hide new ones.
+        // Advance past a snapshot that an entity has left ahead of its events, or it would hide new events.
         if (id is not null && ids.LastUsed(id) is var used && used > id.Highest)
             events.Advance(write.Id.Span, used);
 
@@ -91,7 +91,8 @@ internal sealed class DecisionCommands(
             var (owner, name) = (id.Record.Number, key.Name());
             if (!outcomes.TryFree(owner, name)) return new CommandAlreadyStored();
 
-            // The search for a new key visits each of the engine's latest tables, so spare the second one.
+            // Skip the command id lookup where possible: looking up an absent key visits each of the storage
+            // engine's latest tables.
             if (HasOnlyDecisions(id)) continue;
             if (key.Expiry is null && commandIds.Contains(owner, name)) return new CommandAlreadyStored();
         }
@@ -127,7 +128,8 @@ internal sealed class DecisionCommands(
             isOfCaller && counters.HasCatalog ? command.WholeFingerprint() : command.Fingerprint.ToArray());
         outcomes.Add(owner, name, record, command.Outcome.Span);
 
-        // Tools show the key with its event, and an entity that gets the id back knows it.
+        // Also store the key as a command id, so that tools show it with its event, and an entity that later
+        // takes over this persistence id recognizes it.
         if (isOfCaller && !decision.Events.IsEmpty) commandIds.Add(owner, name, counters.LastOffset);
     }
 }

@@ -9,7 +9,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// $                   the times up to which outcomes have expired (ExpiryClocks)
 /// A expiry number key whether a caller's key outlasts its outcome, and the outcome
 /// B number key        the expiry, whether the key outlasts that, and the fingerprint (KeyRecord)
-/// F number            the id's revision, and how far all its events are from decisions (AggregateHead)
+/// F number            the id's revision, and up to where decisions wrote all its events (AggregateHead)
 /// G number            the last of an erased id's keys that is deleted
 /// J expiry number key as A, for a generated key
 /// y number            how far the keys of an erased id are hashed (UnhashedKeys)
@@ -19,7 +19,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// </remarks>
 internal static class DecisionKeys
 {
-    /// <summary>The length of a letter and a number.</summary>
+    /// <summary>The length of a key's prefix: one letter and a 64-bit number.</summary>
     public const int HeadBytes = 1 + sizeof(long);
 
     public const char CallersOutcomes = 'A';

@@ -16,7 +16,10 @@ internal static class DecisionReads
         return AfterErases(status, view, id, mark, hasNumbering: query.WithNumbering && counters.HasCatalog);
     }
 
-    /// <summary>The page of events usually has the highest number, which saves a slow scan.</summary>
+    /// <summary>
+    /// Reads what an aggregate's load needs first. It takes the highest sequence number from the page of
+    /// events where possible, which saves a slow scan.
+    /// </summary>
     /// <exception cref="InvalidDataException">An import is unfinished.</exception>
     public static HistoryStart StartOf(byte[] name, IStateReader view)
     {

@@ -4,10 +4,10 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Decisions;
 
-/// <summary>Stores decisions of one aggregate: all, or none. Each advances its revision by 1.</summary>
+/// <summary>Stores decisions of one aggregate atomically. Each advances its revision by 1.</summary>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Revision">The number of decisions that the id must have.</param>
-/// <param name="Highest">The highest sequence number that it must have. Actors may write it, too.</param>
+/// <param name="Highest">The id's expected highest sequence number. Actors may write to the id, too.</param>
 /// <param name="Decisions">One or more <see cref="StoredDecision"/>s.</param>
 internal record StoreDecisions(
     ReadOnlyMemory<byte> Id, long Revision, long Highest, ReadOnlyMemory<byte> Decisions) : ActorCommand(Id)
@@ -20,7 +20,7 @@ internal record StoreDecisions(
     /// </summary>
     public long Floor { get; init; }
 
-    /// <summary>Whether it may put messages into lanes, which needs that level too.</summary>
+    /// <summary>Whether the write may put messages into lanes, which also needs feature level 7.</summary>
     public bool HasLanes { get; init; }
 
     public bool NeedsLevelOfCatalog => Floor > 0 || HasLanes;
@@ -30,8 +30,9 @@ internal record StoreDecisions(
 }
 
 /// <summary>
-/// A write in which an event or a message has headers. Servers apply it as any other, but it has feature
-/// level 6. So it waits for all of them, and then marks the state as one that only new releases can use.
+/// A write in which an event or a message has headers. Servers apply it like any other, but it needs feature
+/// level 6. So it waits until all servers support that level, and then marks the state as unusable for older
+/// releases.
 /// </summary>
 internal sealed record StoreDecisionsWithHeaders : StoreDecisions
 {
@@ -92,7 +93,7 @@ internal sealed record DecisionStatus(
     public Numbering Numbering { get; init; } = Numbering.Plain;
 }
 
-/// <summary>What the journal has of a used key.</summary>
+/// <summary>What the journal stores about a used idempotency key.</summary>
 /// <param name="Fingerprint">Null if an entity has used the key.</param>
 /// <param name="Outcome">Null if it has expired, or an entity has used the key.</param>
 internal sealed record UsedKey(byte[]? Fingerprint, byte[]? Outcome)

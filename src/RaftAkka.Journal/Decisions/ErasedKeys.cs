@@ -15,7 +15,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
 {
     public const long Owner = 0;
 
-    /// <summary>The first byte of a refusal's outcome, and the whole outcome of its hash.</summary>
+    /// <summary>The first byte of a refusal's outcome. A hashed key keeps only this byte.</summary>
     public const byte RefusalMark = 1;
 
     public const int HashBytes = 16;
@@ -130,7 +130,7 @@ internal sealed class ErasedKeys(IStateWriter state, OutcomeTable outcomes)
     private static (byte[] From, byte[] Before) RangeOf(long owner) =>
         (DecisionKeys.Key(owner), DecisionKeys.Key(owner + 1));
 
-    // The aggregate's keys come first, and then those that an entity has left.
+    // Lists the aggregate's idempotency keys first, and then the command ids that an entity has left.
     private static IEnumerable<KeyRow> RowsLeftOf(UnhashedKeys keys, IStateReader view, ExpiryClocks clocks)
     {
         var ofEntity = CommandIdTable.RangeOf(keys.Owner);

@@ -4,13 +4,13 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Decisions;
 
-/// <summary>What the state has about a used key, besides its outcome.</summary>
+/// <summary>What the state stores about a used idempotency key, besides its outcome.</summary>
 /// <param name="Expiry">When its outcome expires, by the <see cref="ExpiryClocks"/>.</param>
 /// <param name="IsPermanent">Whether the key stays used afterwards.</param>
-/// <param name="Fingerprint">That of its command.</param>
+/// <param name="Fingerprint">The fingerprint of the key's command.</param>
 internal sealed record KeyRecord(long Expiry, bool IsPermanent, byte[] Fingerprint)
 {
-    /// <summary>Stands for the id of a command that an entity has stored.</summary>
+    /// <summary>The record that represents a command id which an entity has stored.</summary>
     public static readonly KeyRecord OfEntity = new(Expiry: 0, IsPermanent: true, Fingerprint: []);
 
     public static KeyRecord? Find(IStateReader view, byte[] key) =>
@@ -29,7 +29,7 @@ internal sealed record KeyRecord(long Expiry, bool IsPermanent, byte[] Fingerpri
     public Packer WriteTo(Packer fields) =>
         fields.Number(Expiry).Number(IsPermanent ? 1 : 0).Bytes(Fingerprint);
 
-    /// <summary>Deletion lags behind the expiry, so a record may exist and no longer count.</summary>
+    /// <summary>Whether the key still counts as used. Expired records are only deleted later.</summary>
     public bool Counts(long expiredThrough) => IsPermanent || Expiry > expiredThrough;
 
     /// <returns>Null if the outcome has expired.</returns>

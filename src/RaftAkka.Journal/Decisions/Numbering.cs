@@ -15,7 +15,7 @@ internal readonly record struct SkippedNumbers(long After, long Through)
 /// <summary>
 /// How an aggregate numbers its events, so that a version never means two states. The next event's number
 /// exceeds three values: the last event's number, the last number before an erase, and the offset at which
-/// the journal resumed after its last data loss.
+/// the journal resumed after its last data loss (a restore or a forced recovery).
 /// </summary>
 /// <remarks>
 /// Each event takes an offset, so no number that follows this rule exceeds its event's offset. After a loss,
@@ -58,7 +58,7 @@ internal sealed record Numbering(long Erases, IReadOnlyList<SkippedNumbers> Skip
 
     public bool Skips(long number) => Skipped.Any(range => range.Contains(number));
 
-    /// <summary>How many events have a number up to this one.</summary>
+    /// <summary>How many events have a sequence number up to and including this one.</summary>
     public long CountTo(long number)
     {
         var count = number;

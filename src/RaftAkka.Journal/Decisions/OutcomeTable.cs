@@ -7,7 +7,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// <summary>The revisions of aggregates, and their keys with their outcomes. Times are in ticks.</summary>
 internal sealed class OutcomeTable(IStateWriter state, Counters counters)
 {
-    // More than one write can add, so the deletion catches up.
+    // Larger than the number of outcomes that one write can add, so that deletion catches up.
     private const int ExpiredAtOnceMax = 2 * JournalLimits.DecisionsMax;
 
     public ExpiryClocks Clocks { get; private set; } = ExpiryClocks.Read(state);
@@ -25,7 +25,8 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
     }
 
     /// <summary>
-    /// Whether a key is unused. It deletes an expired use, whose expiry would hit the next.
+    /// Whether a key is unused. Deletes an expired record of it, whose cleanup would otherwise remove the
+    /// key's next record.
     /// </summary>
     public bool TryFree(long owner, ReadOnlySpan<byte> name)
     {
@@ -51,7 +52,7 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         state.Put(DecisionKeys.Outcome(record.Expiry, key), value.Written);
     }
 
-    /// <summary>Lets the time pass, and deletes some of the outcomes that have expired.</summary>
+    /// <summary>Advances the expiry clocks, and deletes a batch of expired outcomes.</summary>
     public void Expire(long logTime)
     {
         if (Clocks.TimesAt(logTime) is not var (ofCallers, ofGenerated)) return;
@@ -62,8 +63,8 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         Clocks.Write(state);
     }
 
-    /// <summary>Deletes some of what an erased id has here.</summary>
-    /// <returns>The number of keys; below the budget only if none is left.</returns>
+    /// <summary>Deletes a batch of an erased id's keys and outcomes, and finally its revision.</summary>
+    /// <returns>The number of deleted keys; below the budget only if none is left.</returns>
     public int DeleteOf(long owner, int budget)
     {
         if (!counters.MayHaveDecisions || ReadRevision(state, owner) == 0) return 0;
@@ -95,7 +96,7 @@ internal sealed class OutcomeTable(IStateWriter state, Counters counters)
         state.Delete(key);
     }
 
-    // The engine skips deleted keys slowly, so the scan begins behind them.
+    // The storage engine skips deleted keys slowly, so the scan begins after them.
     private ExpiryClock Advance(char kind, ExpiryClock clock, long now)
     {
         if (now == clock.Now && clock.UndeletedFrom is []) return clock;

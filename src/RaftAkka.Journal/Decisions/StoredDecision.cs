@@ -3,12 +3,12 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Decisions;
 
-/// <summary>What a decision is about.</summary>
+/// <summary>The command or message that caused a decision.</summary>
 internal abstract record DecisionCause;
 
 /// <summary>A command, whose key must be unused. Only clients compare fingerprints.</summary>
 /// <param name="Key">Its key.</param>
-/// <param name="Fingerprint">Tells it from other commands with that key.</param>
+/// <param name="Fingerprint">Distinguishes it from other commands with that key.</param>
 /// <param name="Outcome">Its answer or refusal.</param>
 internal sealed record DecidedCommand(
     CommandKey Key, ReadOnlyMemory<byte> Fingerprint, ReadOnlyMemory<byte> Outcome) : DecisionCause
@@ -39,22 +39,22 @@ internal sealed record DecidedCommand(
 }
 
 /// <summary>A message or a reminder, which must be pending. The decision acknowledges it.</summary>
-/// <param name="Reminder">Its names, token and due time.</param>
+/// <param name="Reminder">Only its recipient, key, token and due time are used.</param>
 internal sealed record HandledMessage(StoredReminder Reminder) : DecisionCause;
 
 /// <summary>One decision of an aggregate, as servers see it.</summary>
 /// <param name="Cause">Its command or message.</param>
 /// <param name="Events">Any number of <see cref="EventFields"/>.</param>
 /// <param name="Edits">Its messages and changes of reminders, as <see cref="ReminderEdit"/>s.</param>
-/// <param name="Trace">The trace context for the handlers of those; empty if nobody listens.</param>
+/// <param name="Trace">The trace context for the edits' handlers; empty without a trace listener.</param>
 internal sealed record StoredDecision(
     DecisionCause Cause, ReadOnlyMemory<byte> Events, ReadOnlyMemory<byte> Edits, ReadOnlyMemory<byte> Trace)
 {
     private const int OfCommand = 0;
     private const int OfMessage = 1;
 
-    /// <summary>The decisions refer to the bytes.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no decisions.</exception>
+    /// <summary>The returned decisions point into the buffer; they do not copy it.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not valid decisions.</exception>
     public static List<StoredDecision> ReadAll(ReadOnlyMemory<byte> bytes)
     {
         var all = new List<StoredDecision>(1);

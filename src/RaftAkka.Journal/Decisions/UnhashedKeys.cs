@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Decisions;
 /// The progress of an erase whose id has more keys than one step can hash. Lookups read the id's original
 /// keys until <see cref="ErasedKeys"/> has hashed them all.
 /// </summary>
-/// <param name="Owner">The number that the id has had.</param>
+/// <param name="Owner">The number that the id had before the erase.</param>
 /// <param name="IdHash">The hash of the id.</param>
 /// <param name="Until">When the hashes of its permanent keys expire, by the callers' clock.</param>
 /// <param name="From">The first key in the state that has no hash yet.</param>
@@ -28,7 +28,7 @@ internal sealed record UnhashedKeys(long Owner, byte[] IdHash, long Until, byte[
         return all;
     }
 
-    /// <summary>When the hash of a key expires. That is never before the key's outcome would have.</summary>
+    /// <summary>When the hash of a key expires: never before the key's outcome would have expired.</summary>
     public long ExpiryOf(KeyRecord key) => key.IsPermanent ? Math.Max(key.Expiry, Until) : key.Expiry;
 
     public void Write(IStateWriter state)

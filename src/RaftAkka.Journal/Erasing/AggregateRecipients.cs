@@ -29,7 +29,10 @@ internal static class AggregateRecipients
         return [.. used?.Select(names => $"{names.Region}/{id[names.Prefix.Length..]}") ?? []];
     }
 
-    /// <summary>A class may have had several regions. Each belongs to the class that took it last.</summary>
+    /// <summary>
+    /// The id prefix and shard region of each aggregate class. A class may have had several regions, and each
+    /// region belongs to the class that used it last.
+    /// </summary>
     public static IEnumerable<(string Prefix, string Region)> ClassesIn(IStateReader view) =>
         CatalogTable.ReadUnder("aggregate/"u8, view)
             .OrderByDescending(entry => entry.Revision).Select(NamesIn).DistinctBy(names => names.Region);

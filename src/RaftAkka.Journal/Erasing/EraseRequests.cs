@@ -8,15 +8,17 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>
-/// The erase before feature level 7. It removes an id with the messages that it has sent, and then does what
-/// <see cref="ContinueErasing"/> does. From that level on, the journal applies <see cref="ToErase"/> instead.
+/// The erase command below feature level 7. It removes an id with the messages that it has sent, and then
+/// does what <see cref="ContinueErasing"/> does. From level 7 on, the journal applies <see cref="ToErase"/>
+/// instead.
 /// </summary>
 internal sealed record EraseId(ReadOnlyMemory<byte> Id) : JournalCommand
 {
     public override ReadOnlyMemory<byte> Scope => Id;
 
     /// <summary>
-    /// The result names no recipients, because the sender of this command cancels their reminders.
+    /// Converts to the newer command. It lists no recipients, because this command's sender cancels their
+    /// reminders.
     /// </summary>
     public EraseWithRecipients ToErase() => new(Id, Recipients: []);
 }
@@ -74,7 +76,7 @@ internal sealed record FindRecipients(ReadOnlyMemory<byte> Id) : JournalQuery<Li
     public override ReadOnlyMemory<byte> Scope => Id;
 }
 
-/// <summary>Why a message does not arrive. The numbers are part of the format.</summary>
+/// <summary>Why a message is not being delivered. The numbers are part of the format.</summary>
 internal enum MessageObstacle
 {
     None = 0,
@@ -99,7 +101,7 @@ internal sealed record MessagePending(string Recipient, string Key, MessageObsta
 }
 
 /// <summary>Deletes some keys of any id whose erase is unfinished.</summary>
-/// <param name="PermittedId">An id that the sender may write. It only shows the sender's permission.</param>
+/// <param name="PermittedId">Any id that the sender may write. It is only used for authorization.</param>
 internal sealed record ContinueErasing(ReadOnlyMemory<byte> PermittedId) : JournalCommand
 {
     public override ReadOnlyMemory<byte> Scope => PermittedId;
@@ -114,7 +116,9 @@ internal sealed record EraseContinues(bool HasRemovedId, long Dropped = 0) : Jou
     public const int DroppedMax = 1000;
 }
 
-/// <summary>Waits for erases after an offset. Before level 7, it misses an id without events.</summary>
+/// <summary>
+/// Waits for erases after an offset. Below feature level 7, it misses the erase of an id without events.
+/// </summary>
 internal sealed record PollErases(long After) : JournalQuery<EraseNews>;
 
 /// <summary>The ids that may have been erased between the offset of a poll and the last one.</summary>
@@ -122,7 +126,7 @@ internal sealed record PollErases(long After) : JournalQuery<EraseNews>;
 /// <param name="Fingerprints">One for each erase; null if the server does not remember them all.</param>
 internal sealed record EraseNews(long LastOffset, IReadOnlyList<ushort>? Fingerprints)
 {
-    /// <summary>It is too short to identify an id, so roles that are limited to others may see it.</summary>
+    /// <summary>A hash too short to identify an id, so roles without access to the id may see it.</summary>
     public static ushort FingerprintOf(ReadOnlySpan<byte> id) =>
         BinaryPrimitives.ReadUInt16BigEndian(SHA256.HashData(id));
 }

@@ -11,9 +11,10 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Erasing;
 
 /// <summary>
-/// Erases persistence ids. The first step removes the id, so a recovery finds all of it or nothing, and a
-/// new actor with that id gets a new number. This step and later ones delete the keys of the old number.
-/// An erase uses up an offset, so an <see cref="ActorCommand.KnownOffset"/> tells the id from its successor.
+/// Erases persistence ids. The first step removes the id, so an actor recovers all of its data or none, and a
+/// new actor with that id gets a new id number. This step and later ones delete the keys of the old number.
+/// An erase uses up an offset, so an <see cref="ActorCommand.KnownOffset"/> shows whether a sender read the
+/// id before or after the erase.
 /// </summary>
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
@@ -27,7 +28,7 @@ internal sealed class Erasures(
     private readonly SkipTable _skips = new(state);
     private readonly RecipientErasures _recipients = new(state, reminders, purges);
 
-    // The numbers of the unfinished erases. The engine skips the keys of finished ones slowly.
+    // The id numbers of unfinished erases. Cached, because the storage engine skips deleted keys slowly.
     private readonly SortedSet<long> _unfinished = ReadUnfinished(state);
 
     public JournalReply Erase(EraseId erase) => Finish(erase.Id.Span, TryRemove(erase.Id.Span));
@@ -103,7 +104,8 @@ internal sealed class Erasures(
 
     private JournalReply Finish(ReadOnlySpan<byte> id, bool exists)
     {
-        // An erase by the old rules may have left traces.
+        // Also clean up for an id that is already erased: an erase before the strict rules may have left
+        // traces.
         if (exists || (counters.HasStrictRules && EraseMarks.OffsetOf(state, id) > 0)) _traces.Remove(id);
         var step = Continue();
         if (!exists) return step;
@@ -122,7 +124,8 @@ internal sealed class Erasures(
 
         var hasHistory = revision > 0 || highest > 0;
 
-        // An erased event that a projection has yet to handle may emit to this id, which has no events yet.
+        // An erased event that a projection has yet to handle may emit to this id. So mark the id as erased
+        // even though it has no events yet.
         var isAwaited = id is null && !isAggregate && feed.HasNotices();
         if (!hasHistory && (id is not null || needsMark || isAwaited))
         {
@@ -152,7 +155,7 @@ internal sealed class Erasures(
         snapshots.DeleteUploads(name);
         if (ids.Remove(name) is not { } id) return false;
 
-        // Without events, another journal may count.
+        // Mark only an id with events or decisions. Otherwise its events may be in another journal.
         if (id.Highest > 0 || outcomes.HeadOf(id).Revision > 0)
         {
             EraseMarks.Put(state, name, EraseMarks.Find(state, name) with { Offset = ++counters.LastOffset });
@@ -163,7 +166,7 @@ internal sealed class Erasures(
             kept.BeginErasing(name, counters.LastOffset);
         }
 
-        // A worker may still hold events that were deleted after it had read them.
+        // End the claims of workers that may still hold events which were deleted after they had read them.
         if (counters.HasStrictRules && !counters.HasCatalog && id.Record.DeletedTo > 0)
         {
             var missing = projections.ToArray().Where(pair => pair.Value.Deleted > 0);
@@ -189,7 +192,8 @@ internal sealed class Erasures(
         missed.Store();
         if (name is null) return;
 
-        // Until this step, workers could read the events. The totals of a new id with that name stay.
+        // Workers could read the events until this step, so end their claims. Keep the totals if the
+        // persistence id has been reused.
         _traces.EndClaims(missed.Projections, name);
         if (ids.Find(name) is null) _traces.Remove(name);
     }
@@ -199,7 +203,8 @@ internal sealed class Erasures(
         using var index = id.ScanEvents(state, 0, long.MaxValue);
         if (!index.MoveNext()) return null;
 
-        // A loss deletes the records of an unfinished erase, and leaves their index.
+        // The record may be missing: a data loss deletes the event records of an unfinished erase, but leaves
+        // their index entries.
         var key = new Keys(stackalloc byte[Keys.ShortBytes]).Offset(new Unpacker(index.Value).Number());
         return state.Find(key) is { } record ? new Unpacker(record).Bytes().ToArray() : null;
     }
@@ -233,7 +238,7 @@ internal sealed class Erasures(
         _unfinished.Remove(id.Number);
     }
 
-    // The engine skips deleted keys slowly, so the next step begins behind them.
+    // The storage engine skips deleted keys slowly, so the next step begins after them.
     private void StoreProgress(IdRecord id, long snapshotsFrom, byte[] remindersFrom)
     {
         using var progress = new Packer();

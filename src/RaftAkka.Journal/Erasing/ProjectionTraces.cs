@@ -35,8 +35,8 @@ internal sealed class ProjectionTraces(IStateWriter state, Counters counters, Pr
     }
 
     /// <summary>
-    /// Clears the failures whose event no longer exists, because their texts name it, and may quote it. A
-    /// worker that fails has stored the offset just before its event.
+    /// Clears the failures whose event no longer exists, because their texts identify the event and may quote
+    /// it. The failed event is the one right after the worker's stored offset.
     /// </summary>
     public void ClearFailures()
     {
@@ -52,7 +52,7 @@ internal sealed class ProjectionTraces(IStateWriter state, Counters counters, Pr
 
     private bool Exists(byte[] name, long offset) => ProjectionFeed.Find(state, name, offset) is not null;
 
-    // Each deleted range slows the engine's later reads, so an empty one is not deleted.
+    // Skips an empty range, because each range deletion slows the storage engine's later reads.
     private void DeleteAll(byte[] prefix)
     {
         var end = Keys.EndOf(prefix);

@@ -3,9 +3,9 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Erasing;
 
-/// <summary>The erases that no complete purge has followed.</summary>
+/// <summary>The erases that no completed purge has covered yet.</summary>
 /// <param name="Revision">Increases with each erase. It is 0 if the journal cannot store it yet.</param>
-/// <param name="Since">The leader's time at the oldest of them, in ticks; 0 if there is none.</param>
+/// <param name="Since">The leader's time at the oldest such erase, in ticks; 0 if there is none.</param>
 internal sealed record Unpurged(long Revision, long Since)
 {
     public static Unpurged Decode(ReadOnlySpan<byte> bytes)
@@ -30,5 +30,5 @@ internal sealed record ReadUnpurged : JournalQuery<Unpurged>;
 internal sealed record EndPurge(long Revision, long Began) : JournalCommand;
 
 /// <summary>Lists some pending messages from and to erased ids, without their payloads.</summary>
-/// <param name="From">The name at which the search begins.</param>
+/// <param name="From">The reminder name (recipient and key) at which the search begins.</param>
 internal sealed record ListMessagesOfErased(ReadOnlyMemory<byte> From) : JournalQuery<MessagePage>;

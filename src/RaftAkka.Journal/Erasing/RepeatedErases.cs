@@ -5,11 +5,11 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Erasing;
 
-/// <summary>An erase that was requested after the moment of a restore.</summary>
-/// <param name="Request">The request, which the journal may have refused.</param>
-/// <param name="Offset">The offset of the id's last erase in a later state; 0 if there was none.</param>
+/// <summary>An erase that was requested after the point in time that is being restored.</summary>
+/// <param name="Request">The request, which the journal may have rejected.</param>
+/// <param name="Offset">The offset of the id's last erase in a newer backed-up state; 0 if none.</param>
 /// <param name="IsGone">
-/// Whether the id is missing in that later state. The erase of an id without events may leave no offset.
+/// Whether that newer state lacks the id. Erasing an id without events may record no offset.
 /// </param>
 internal sealed record LaterErase(EraseWithRecipients Request, long Offset, bool IsGone);
 

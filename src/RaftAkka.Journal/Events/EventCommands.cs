@@ -4,10 +4,10 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Events;
 
-/// <summary>Hears of each event that a command deletes, while the state still has it.</summary>
+/// <summary>Is notified of each event that a command deletes, while the state still has it.</summary>
 internal interface IDeletionObserver
 {
-    /// <param name="index">The event's offset and tags, as its id's index has them.</param>
+    /// <param name="index">The event's entry in its id's index: its offset and tags.</param>
     /// <returns>The cost of the observer's copies of the event, as a number of keys.</returns>
     int OnDeleting(ReadOnlySpan<byte> index);
 }
@@ -16,8 +16,8 @@ internal interface IDeletionObserver
 internal interface IEventKeeper
 {
     /// <param name="id">The event's persistence id.</param>
-    /// <param name="index">The event's offset and tags, as its id's index has them.</param>
-    /// <returns>The number of keys that the copy counts as.</returns>
+    /// <param name="index">The event's entry in its id's index: its offset and tags.</param>
+    /// <returns>The cost of the copy, as a number of keys.</returns>
     int Keep(ReadOnlySpan<byte> id, ReadOnlySpan<byte> index);
 }
 
@@ -37,17 +37,19 @@ internal sealed class EventCommands(
         var id = ids.FindOrAdd(write.Id.Span);
         if (BelongsToAggregate(id)) return new IdOfAggregate(write.Id, id.Highest);
 
-        // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
+        // Sequence numbers may have gaps, because a rejected event uses up its number. So the writer sends
+        // the highest number that it knows, and a mismatch is a conflict.
         if (id.Highest > write.Known || id.Highest < write.Required) return new WriterConflict(id.Highest);
 
-        // The writer's restart must continue after the snapshot, even if it recovers without that.
+        // Reject numbers that a snapshot already covers, and advance the id, so that the restarted writer
+        // continues after the snapshot even if it recovers without it.
         if (ids.LastUsed(id) is var used && EventFields.Of(write.Events.Span).SequenceNr <= used)
         {
             Advance(write.Id.Span, used);
             return new WriterConflict(used);
         }
 
-        // After the conflicts, so that this refusal also tells the writer that it is up to date.
+        // Checked after the conflicts, so that this refusal also tells the writer that it is up to date.
         if (IsRepeated(write)) return new CommandAlreadyStored();
         if (refusal is not null) return refusal;
 
@@ -64,7 +66,7 @@ internal sealed class EventCommands(
     /// </summary>
     public bool BelongsToAggregate(KnownId id) => counters.HasCatalog && hasDecisions(id);
 
-    /// <summary>Whether a write has a command id that its persistence id has already.</summary>
+    /// <summary>Whether the write's command id is already stored for its persistence id.</summary>
     public bool IsRepeated(WriteEvents write) =>
         write.CommandId is { } commandId && ids.Find(write.Id.Span) is { } id
         && commandIds.Contains(id.Record.Number, commandId.Span);
@@ -113,13 +115,14 @@ internal sealed class EventCommands(
     }
 
     /// <summary>
-    /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
+    /// Deletes from the lowest sequence number upwards, so each step leaves the same state as a smaller
+    /// delete.
     /// </summary>
     public JournalReply Delete(DeleteEvents delete, IDeletionObserver observer, IEventKeeper keeper)
     {
         if (ids.Find(delete.Id.Span) is not { } id) return Done.Instance;
 
-        // Later steps get this bound, so they spare the events that are written meanwhile.
+        // Later steps reuse this bound, so they do not delete events that are written meanwhile.
         var to = Math.Min(delete.To, id.Highest);
         if (to <= id.Record.DeletedTo) return Done.Instance;
 
@@ -153,7 +156,7 @@ internal sealed class EventCommands(
         return Done.Instance;
     }
 
-    /// <returns>The number of keys.</returns>
+    /// <returns>The number of keys to count towards the step's limit.</returns>
     public int DeleteEvent(
         ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue, IDeletionObserver observer)
     {

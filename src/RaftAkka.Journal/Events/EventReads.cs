@@ -11,7 +11,7 @@ internal static class EventReads
 {
     private const int RewindMax = 10_000;
 
-    /// <returns>Null if the reader knows a part of an id that is erased.</returns>
+    /// <returns>Null if the id was erased after the reader began to read it.</returns>
     public static Page? Read(ReadPage query, IStateReader view, Gaps end, Packer items)
     {
         if (query.Source != Source.Id) return InOrder(query, view, end, items);
@@ -30,7 +30,7 @@ internal static class EventReads
         return new IdStatus(id.ReadHighest(view), StoredIdsOf(query, id, view, items), gaps);
     }
 
-    /// <summary>Those of a query's command ids that the persistence id has.</summary>
+    /// <summary>Returns the query's command ids that are stored for the persistence id.</summary>
     public static ReadOnlyMemory<byte> StoredIdsOf(
         ReadIdStatus query, IdRecord id, IStateReader view, Packer items)
     {
@@ -60,15 +60,15 @@ internal static class EventReads
             (last, isFull) = AddEvents(items, index, view);
         }
 
-        // A scan to the end has found the highest number, which saves a slow step backwards.
+        // A scan that reached the end has seen the highest sequence number, which saves a slow reverse seek.
         var sawLast = last > 0 && !isFull && to == long.MaxValue;
         var highest = sawLast ? Math.Max(last, id.HighestMin) : id.ReadHighest(view);
         var reached = isFull ? last : Math.Max(after, Math.Min(to, highest));
         return new Page(reached, highest, lastOffset, id.DeletedTo, items.WrittenMemory);
     }
 
-    // A batch costs a third less than single lookups. It is read in vain beyond the page's end, so batches
-    // start small, and follow the size of the events.
+    // A batched lookup costs a third less than single lookups, but records beyond the page's end are wasted.
+    // So batches start small, and adapt to the size of the events.
     private static (long Last, bool IsFull) AddEvents(Packer items, IStateCursor index, IStateReader view)
     {
         const int KeyBytes = 1 + sizeof(long);
@@ -139,7 +139,7 @@ internal static class EventReads
         return new Rewound(position, count, IsFinished: count >= query.Count);
     }
 
-    /// <summary>The keys of a tag, of all events or of the ids, between two positions.</summary>
+    /// <summary>Scans a tag's index, all events, or the ids, between two positions.</summary>
     public static IStateCursor Scan(
         IStateReader view, Source source, ReadOnlySpan<byte> tag, long after, long to,
         bool descending = false)

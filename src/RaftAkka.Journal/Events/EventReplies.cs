@@ -3,11 +3,11 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Events;
 
 /// <summary>
-/// A step of a delete is done. The next step must use this bound, which spares later events.
+/// A step of a delete is done. The next step must use this bound, so that later events are not deleted.
 /// </summary>
 internal sealed record DeleteContinues(long To) : JournalReply;
 
-/// <summary>The id's events are not those that the writer knows.</summary>
+/// <summary>The writer's view of the id's events is out of date.</summary>
 /// <param name="Highest">The id's highest sequence number.</param>
 internal sealed record WriterConflict(long Highest) : JournalRefusal;
 
@@ -20,8 +20,8 @@ internal sealed record IdOfAggregate(ReadOnlyMemory<byte> Id, long Highest) : Jo
 internal sealed record CommandAlreadyStored : JournalRefusal;
 
 /// <summary>
-/// The id's history has changed since the <see cref="ActorCommand.KnownOffset"/>. A sender that knows no more
-/// than what survived may repeat its command with the new offset.
+/// The id's history has changed since the <see cref="ActorCommand.KnownOffset"/>. If all events that the
+/// sender knows have survived, it may retry its command with the new offset.
 /// </summary>
 /// <param name="Survived">The id's highest sequence number that survived.</param>
 /// <param name="LastOffset">The journal's last offset now.</param>
@@ -33,7 +33,7 @@ internal sealed record HistoryLost(long Survived, long LastOffset) : HistoryChan
 /// <summary>The id was erased.</summary>
 internal sealed record HistoryErased(long LastOffset) : HistoryChanged(Survived: 0, LastOffset);
 
-/// <summary>Where a <see cref="Rewind"/> has got to.</summary>
+/// <summary>The position that a <see cref="Rewind"/> has reached.</summary>
 /// <param name="After">The offset before the last event that it has passed.</param>
 /// <param name="Passed">The number of events that it has passed.</param>
 /// <param name="IsFinished">False if another query must continue from there.</param>
@@ -44,6 +44,6 @@ internal sealed record Rewound(long After, long Passed, bool IsFinished)
 
 /// <summary>The answer to <see cref="ReadIdStatus"/>.</summary>
 /// <param name="Highest">The id's highest sequence number.</param>
-/// <param name="StoredIds">Those of the query's command ids that are stored, each after its length.</param>
+/// <param name="StoredIds">The query's command ids that are stored, each with a length prefix.</param>
 /// <param name="Gaps">The journal's gaps, with the id's last erase.</param>
 internal sealed record IdStatus(long Highest, ReadOnlyMemory<byte> StoredIds, Gaps Gaps);

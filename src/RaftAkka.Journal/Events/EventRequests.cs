@@ -2,12 +2,12 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Events;
 
-/// <summary>Stores the events of one id: all, or none.</summary>
+/// <summary>Stores the events of one id atomically.</summary>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Known">
 /// The highest stored sequence number that the writer knows. The write fails if the id has a higher one.
 /// </param>
-/// <param name="Events">One or more <see cref="EventFields"/>, whose numbers rise above that.</param>
+/// <param name="Events">One or more <see cref="EventFields"/>, numbered upwards after <c>Known</c>.</param>
 internal record WriteEvents(ReadOnlyMemory<byte> Id, long Known, ReadOnlyMemory<byte> Events)
     : ActorCommand(Id)
 {
@@ -31,7 +31,7 @@ internal sealed record AdvanceId(ReadOnlyMemory<byte> Id, long To) : JournalComm
 /// <summary>A query that continues from a position, which a restore or a recovery may have lost.</summary>
 internal interface IPositionedQuery
 {
-    /// <summary>The gap with a position that the sender has seen, if there is one.</summary>
+    /// <summary>The gap that contains a position which the sender has seen; null if there is none.</summary>
     Gap? LostIn(Gaps gaps);
 }
 
@@ -50,7 +50,7 @@ internal sealed record ReadPage(Source Source, ReadOnlyMemory<byte> Name, long A
 
     public Gap? LostIn(Gaps gaps)
     {
-        // Sequence numbers have no gaps.
+        // A read by id is bounded by sequence numbers, to which the journal's gaps do not apply.
         var ofBounds = Source == Source.Id ? null : gaps.ThatTook(After, Source) ?? gaps.Around(To, Source);
         return ofBounds ?? gaps.ThatTook(KnownOffset ?? 0, Source.All);
     }
@@ -78,9 +78,9 @@ internal sealed record ReadGaps(ReadOnlyMemory<byte> Id) : JournalQuery<Gaps>
     public override ReadOnlyMemory<byte> Scope => Id;
 }
 
-/// <summary>Reads what tells an actor whether it is up to date, and looks up ids of its commands.</summary>
+/// <summary>Reads what an actor needs to check that it is up to date, and looks up command ids.</summary>
 /// <param name="Id">The persistence id.</param>
-/// <param name="CommandIds">The ids of commands, each after its length.</param>
+/// <param name="CommandIds">The command ids, each with a length prefix.</param>
 internal sealed record ReadIdStatus(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> CommandIds)
     : JournalQuery<IdStatus>
 {

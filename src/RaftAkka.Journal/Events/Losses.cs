@@ -5,19 +5,20 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Events;
 
 /// <summary>
-/// Leaves a gap in the offsets after a restore or a recovery, and stops the writers that know of lost events.
+/// Leaves a gap in the offsets after a restore or a forced recovery, and rejects writers that have seen lost
+/// events.
 /// </summary>
 internal sealed class Losses(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events,
     Action<KnownId, long> onRenumbered)
 {
-    // In 2005. An earlier clock was never set, and may be among the lost offsets.
+    // A time in 2005. A clock that shows an earlier time was never set, and its value may be a lost offset.
     private const long ClockMin = 1L << 50;
 
     /// <param name="now">The leader's time, in microseconds since 1970.</param>
     /// <param name="committed">
-    /// The last offset that was surely committed. Another leader may have given the later ones to other
-    /// events, so the events that have them here move behind the gap.
+    /// The last offset that was certainly committed. Another leader may have assigned the later offsets to
+    /// other events, so the events that have those offsets here move past the gap.
     /// </param>
     /// <param name="othersAfter">
     /// Returns, in ascending order, the offsets after a given one of other items that must keep their order
@@ -27,9 +28,9 @@ internal sealed class Losses(
     public (Gap Gap, List<long> Moved) AddGap(
         long now, long committed, Func<long, IEnumerable<long>> othersAfter)
     {
-        // A journal stores less than one event per microsecond, so the time is ahead of all lost offsets, and
-        // differs each time that a backup is restored. Where the journal is ahead of the clock, it takes a
-        // share of the remaining offsets, which never run out that way, plus a hash of the time.
+        // Resume at the current time: a journal stores less than one event per microsecond, so the time is
+        // above all lost offsets, and differs for each restore. If the journal is ahead of the clock, skip a
+        // fraction of the remaining offsets instead (so they never run out), plus a hash of the time.
         var last = Math.Max(counters.LastOffset, Math.Max(counters.LastId, counters.LastUpload));
         var step = Math.Max((Gaps.Limit - last) >> 12, 1);
         var hash = unchecked((ulong)(now ^ last) * 0x9E3779B97F4A7C15);
@@ -81,7 +82,7 @@ internal sealed class Losses(
 
         if (command is not WriteEvents write) return null;
 
-        // For clients of 0.2.0, and snapshots in other stores.
+        // Catches lost events for clients of 0.2.0, and for actors whose snapshots are in other stores.
         if (ids.Lacks(write.Id.Span, write.Known)) return new WriterConflict(id?.Highest ?? 0);
 
         if (id is not null) BeforeWrite(id);
@@ -94,7 +95,8 @@ internal sealed class Losses(
         if (counters.Gaps.All is [.., var last]) KeepHighest(id, last, id.Highest);
     }
 
-    // The first write after a loss keeps the number that survived, so the loss itself visits no id.
+    // An id's first write after a data loss records its highest surviving sequence number, so that handling
+    // the loss does not have to visit every id.
     private void KeepHighest(KnownId id, Gap gap, long highest)
     {
         if (id.Record.Number > gap.Resumed || id.KeptAt == gap.Resumed) return;

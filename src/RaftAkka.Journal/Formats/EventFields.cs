@@ -7,7 +7,7 @@ internal readonly ref struct EventFields
 {
     public long SequenceNr { get; private init; }
 
-    /// <summary>The tags, each after its length.</summary>
+    /// <summary>The tags, each with a length prefix.</summary>
     public ReadOnlySpan<byte> Tags { get; private init; }
 
     public ReadOnlySpan<byte> Content { get; private init; }
@@ -41,7 +41,7 @@ internal readonly ref struct EventFields
         return Read(ref fields);
     }
 
-    /// <summary>Reads a record, as states and pages have it: the persistence id, then the event.</summary>
+    /// <summary>Reads a record of the state or of a page: the persistence id, then the event.</summary>
     public static EventFields OfRecord(ReadOnlySpan<byte> record, out ReadOnlySpan<byte> id)
     {
         var fields = new Unpacker(record);

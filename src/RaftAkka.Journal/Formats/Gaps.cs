@@ -1,6 +1,6 @@
 namespace RaftAkka.Persistence.Formats;
 
-/// <summary>What a restore or a recovery has lost: the offsets strictly between two.</summary>
+/// <summary>The offsets that a restore or a forced recovery has lost. Both bounds are exclusive.</summary>
 /// <param name="Survived">The journal's last offset after the loss.</param>
 /// <param name="Resumed">The offset before the next event. The positions of ids continue there, too.</param>
 /// <param name="SurvivedId">The position of the last id that survived.</param>
@@ -32,8 +32,8 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
         fields, (to, gap) => to.Number(gap.Survived).Number(gap.Resumed).Number(gap.SurvivedId));
 
     /// <summary>
-    /// The last gap, if a reader starts beyond the end. A loss has then taken its position as well, perhaps
-    /// after an earlier restore whose clock was ahead.
+    /// Returns the last gap if a reader's position is beyond the journal's end. Such a position was lost too,
+    /// perhaps after an earlier restore whose clock was ahead.
     /// </summary>
     public Gap? Behind(long position, long end) =>
         position > end && position < Limit && All is [.., var last] ? last : null;
@@ -42,7 +42,7 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
     public bool HasLossSince(long offset) =>
         All is [.., var last] && (offset < last.Resumed || offset > LastOffset);
 
-    /// <summary>The gap that has a position of a source strictly within it.</summary>
+    /// <summary>The gap that strictly contains a position of a source; null if there is none.</summary>
     public Gap? Around(long position, Source source)
     {
         foreach (var gap in All)
@@ -51,7 +51,7 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
         return null;
     }
 
-    /// <summary>The gap that has taken a position which a reader has seen.</summary>
+    /// <summary>The gap in which a position that a reader has seen was lost; null if there is none.</summary>
     public Gap? ThatTook(long position, Source source) =>
         Around(position, source) ?? Behind(position, source == Source.Ids ? LastId : LastOffset);
 }

@@ -1,7 +1,7 @@
 namespace RaftAkka.Persistence.Formats;
 
 /// <summary>
-/// The limits of requests. They decide the effect of commands, so they belong to the format.
+/// The limits of requests. They determine the effect of commands, so they are part of the log format.
 /// </summary>
 internal static class JournalLimits
 {
@@ -38,7 +38,7 @@ internal static class JournalLimits
     /// <summary>The maximum size of all copies of the headers in one decision of an aggregate.</summary>
     public const int HeaderCopiesBytesMax = 32 * 1024 * 1024;
 
-    /// <summary>The maximum number of events of one command. Those of an actor fill it sooner.</summary>
+    /// <summary>The maximum number of events of one command. Actors reach the size limit first.</summary>
     public const int WriteEventsMax = 65_536;
 
     /// <summary>The maximum size of the part of a snapshot that one command carries.</summary>
@@ -71,7 +71,7 @@ internal static class JournalLimits
     public const int FailureBytesMax = 1536;
 
     /// <summary>
-    /// The number of keys after which a delete ends its command, so that others get a turn.
+    /// The number of keys after which a delete ends its step, so that other commands can run.
     /// </summary>
     public const int DeleteKeysMax = 6000;
 

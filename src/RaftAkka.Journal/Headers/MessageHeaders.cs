@@ -3,13 +3,14 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.Headers;
 
 /// <summary>
-/// The frozen bytes of a stored message with headers: a mark, the headers, and the message as it is without
-/// them. So servers, claims and lists carry the headers as a part of the message.
+/// The frozen encoding of a stored message with headers: a marker, the headers, and then the plain message.
+/// So servers, claims and lists carry the headers as a part of the message.
 /// </summary>
 internal static class MessageHeaders
 {
-    // The id 4715 of the aggregates' own serializer, and a manifest of 13 bytes. Release 0.7.0 reads them as
-    // those of the message, fails with that manifest in its log, and leaves the message pending.
+    // The id 4715 of the aggregates' own serializer, and a manifest of 13 bytes. Release 0.7.0 takes them for
+    // the message's serializer id and manifest, logs a failure with that manifest, and leaves the message
+    // pending.
     private static readonly byte[] Mark = [0xEB, 0x24, 13, .. "0.8.0 headers"u8];
 
     /// <param name="headers">What <c>HeaderCodec</c> has written.</param>

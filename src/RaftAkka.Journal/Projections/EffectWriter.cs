@@ -75,7 +75,7 @@ internal sealed class EffectWriter(
             }
     }
 
-    // Workers also get the events of an erased id, and that id may have been reused since.
+    // Checks the erase's offset too: workers also get an erased id's events, and the id may have been reused.
     private bool IsErased(ReadOnlySpan<byte> name, long offset) =>
         ids.Find(name) is null || (counters.HasCatalog && offset <= ErasedAt(name));
 

@@ -65,7 +65,7 @@ internal sealed class HandledHistory
         return history;
     }
 
-    /// <param name="key">What follows the prefix of <see cref="Keys.Handled"/>.</param>
+    /// <param name="key">The key without the prefix of <see cref="Keys.Handled"/>.</param>
     /// <param name="value">Its value.</param>
     /// <exception cref="InvalidDataException">An imported pair is not a valid part of a history.</exception>
     public static void Check(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -83,7 +83,7 @@ internal sealed class HandledHistory
         store.Handled is null && after < _replayEnd
         && store.Effects.Any(effect => effect is EmitEvent or EditReminders);
 
-    /// <summary>The command's effects, without those of events that were handled before.</summary>
+    /// <summary>The command's effects, without the effects of events that were handled before.</summary>
     public IReadOnlyList<ProjectionEffect> NewEffectsOf(StoreOffset store)
     {
         if (store.Handled is not [var first, ..] || first.Offset > _replayEnd) return store.Effects;

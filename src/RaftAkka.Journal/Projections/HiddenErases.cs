@@ -64,7 +64,8 @@ internal sealed class HiddenErases
             .ScanEvents(view, after: 0, long.MaxValue, descending: true);
         if (!last.MoveNext()) return true;
 
-        // A loss deletes the records of an unfinished erase, and leaves their index.
+        // The record may be missing: a data loss deletes the event records of an unfinished erase, but leaves
+        // their index entries.
         var offset = new Unpacker(last.Value).Number();
         return view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset)) is not { } stored
             || offset <= record.Offsets[Slices.Of(new Unpacker(stored).Bytes())];

@@ -10,10 +10,10 @@ internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord re
     /// <summary>Null if no event of an unfinished erase can occur here.</summary>
     public HiddenErases? Hidden { get; init; }
 
-    /// <summary>The number of events that it has not selected.</summary>
+    /// <summary>The number of events that <c>Selects</c> has rejected.</summary>
     public int Passed { get; private set; }
 
-    /// <summary>The timestamp and the writer, with which our clients begin an event's content.</summary>
+    /// <summary>Reads the timestamp and the writer, which clients put at the start of the content.</summary>
     public static long TicksOf(EventFields stored, out ReadOnlySpan<byte> writer)
     {
         try
@@ -35,7 +35,7 @@ internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord re
         var next = EventFields.OfRecord(stored, out var id);
         if (Slices.Of(id) is var slice && slices.Contains(slice) && offset > record.Offsets[slice])
         {
-            // A projection that handled its own output could feed itself forever.
+            // Skip the projection's own events: handling its own output could loop forever.
             TicksOf(next, out var writer);
             if (!writer.SequenceEqual(_writer) && Hidden?.Covers(next.SequenceNr, offset) != true)
                 return true;

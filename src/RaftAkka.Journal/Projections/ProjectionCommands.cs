@@ -6,7 +6,7 @@ namespace RaftAkka.Persistence.Projections;
 
 /// <summary>
 /// Applies the commands of projections. Only the owner of a worker's slices reads them and stores their
-/// offset. Whatever else changes offsets or slices ends all claims, so an owner's position is never outdated.
+/// offset. Any other change of offsets or slices ends all claims, so an owner's position is never outdated.
 /// </summary>
 internal sealed class ProjectionCommands(
     IStateWriter state, Counters counters, ProjectionTable table, EffectWriter effects, ProjectionFeed feed)
@@ -37,7 +37,8 @@ internal sealed class ProjectionCommands(
     }
 
     /// <param name="gap">The new gap.</param>
-    /// <param name="moved">The former offsets of the events behind the gap, in ascending order.</param>
+    /// <param name="moved">The former offsets of the events that moved past the gap, in ascending
+    /// order.</param>
     public void OnLoss(Gap gap, List<long> moved)
     {
         feed.Move(gap.Survived, Move);
@@ -116,14 +117,15 @@ internal sealed class ProjectionCommands(
         effects.Apply(store.Name.Span, fresh, store.Offset, now);
         history?.OnStored(store, slices);
 
-        // After a change of the workers, some of these slices may be further already.
+        // Never lower an offset: after the number of workers has changed, some slices may already be ahead.
         long[] offsets = [.. record.Offsets];
         var (first, end) = slices;
         foreach (ref var offset in offsets.AsSpan(first..end)) offset = Math.Max(offset, store.Offset);
 
         var failure = store.Effects.OfType<RecordFailure>().LastOrDefault()?.Text.ToArray();
 
-        // The event may have been deleted while its handler ran, and the text may quote it.
+        // Drop the failure text if the event was deleted while its handler ran, because the text may quote
+        // it.
         if (failure is not null && counters.HasStrictRules
             && ProjectionFeed.Find(state, store.Name.Span, store.Offset + 1) is null)
             failure = null;

@@ -3,7 +3,7 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Projections;
 
-/// <summary>One of the things that a worker stores with its offset.</summary>
+/// <summary>An effect that a worker stores atomically with its offset.</summary>
 internal abstract record ProjectionEffect;
 
 /// <summary>Appends an event to an id, with that id's next number.</summary>
@@ -45,11 +45,11 @@ internal sealed record RecordSkip(ReadOnlyMemory<byte> Id, long SequenceNr, Read
     : ProjectionEffect;
 
 /// <summary>
-/// Says why the worker retries the event after its offset. The text stays until the worker stores again.
+/// Records why the worker is retrying its next event. The text stays until the worker next stores its offset.
 /// </summary>
 internal sealed record RecordFailure(ReadOnlyMemory<byte> Text) : ProjectionEffect;
 
-/// <summary>What the state has about a skipped event, beside its id and number.</summary>
+/// <summary>What the state stores about a skipped event, besides its id and sequence number.</summary>
 /// <param name="Offset">The event's offset.</param>
 /// <param name="Ticks">When it was skipped.</param>
 /// <param name="Error">Why it was skipped.</param>

@@ -26,7 +26,7 @@ internal sealed class ProjectionFeed(
         ?? view.Find(Keys.At(Keys.KeptFor(name), offset))
         ?? view.Find(Keys.At(Keys.NoticesFor(name), offset));
 
-    /// <summary>Whether a key is that of a kept event or of a notice.</summary>
+    /// <summary>Whether a key belongs to a kept event or to a notice.</summary>
     public static bool Owns(ReadOnlySpan<byte> key) => key is [(byte)'P', (byte)'k' or (byte)'n', ..];
 
     /// <summary>The prefixes of a projection's kept events and of its notices.</summary>
@@ -92,8 +92,8 @@ internal sealed class ProjectionFeed(
     }
 
     /// <summary>
-    /// A new projection gets only the events that survive. A reset one also gets its kept events and notices
-    /// after its new offset, because it has yet to store their effects.
+    /// Starts the feed of a new or reset projection. A new one gets only the surviving events. A reset one
+    /// also gets its kept events and notices after its new offset, because it has yet to store their effects.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="after">Its new offset.</param>
@@ -140,7 +140,7 @@ internal sealed class ProjectionFeed(
         return all;
     }
 
-    // Each deleted range slows the engine's later reads, so an empty one is not deleted.
+    // Skips an empty range, because each range deletion slows the storage engine's later reads.
     private void DeleteUpTo(byte[] prefix, long offset)
     {
         using (var first = EventFeed.Scan(state, prefix, after: 0, offset))

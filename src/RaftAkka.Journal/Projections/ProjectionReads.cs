@@ -10,7 +10,7 @@ namespace RaftAkka.Persistence.Projections;
 /// </summary>
 internal static class ProjectionReads
 {
-    // One query passes over at most so many events of other slices.
+    // The most events of other slices that one query skips.
     private const int PassedMax = 8192;
 
     public static SlicePage? Events(ReadSlices query, IStateReader view, long last, Packer items)
@@ -50,7 +50,7 @@ internal static class ProjectionReads
     }
 
     /// <summary>
-    /// Finds the first event of some slices that is not handled, up to the offset <c>last</c>.
+    /// Finds the first unhandled event of some slices, up to the offset <c>last</c>.
     /// </summary>
     public static ProjectionProgress ProgressOf(
         ReadOnlySpan<byte> name, ProjectionRecord record, Slices slices, IStateReader view, long last)
@@ -59,7 +59,8 @@ internal static class ProjectionReads
         using var feed = ProjectionFeed.Open(view, name, record, record.LowestOffset(slices), last);
         while (feed.MoveNext())
         {
-            // A worker that runs stores its offset long before the limit, so beyond that it lags.
+            // A running worker stores its offset long before it has skipped PassedMax events, so reaching
+            // that limit counts as lag.
             var offset = feed.Offset;
             var next = feed.Record;
             if (pending.Passed < PassedMax && !pending.Selects(offset, next)) continue;

@@ -7,12 +7,13 @@ namespace RaftAkka.Persistence.Projections;
 /// <param name="Token">
 /// The random number of the last claim; 0 if nobody owns them. In a pause, it stays until the worker stops.
 /// </param>
-/// <param name="Failure">Why the owner retries an event, in UTF-8; empty if it does not.</param>
+/// <param name="Failure">Why the owner is retrying an event, in UTF-8; empty if it is not.</param>
 internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Failure = default)
 {
     /// <summary>
-    /// Whether a handler may run although the worker has no events left: the worker has abandoned it, or its
-    /// event was skipped. Only the worker's next claim clears that. Never true below feature level 2.
+    /// Whether a handler may still be running although the worker has no events left: the worker abandoned
+    /// the handler, or its event was skipped. Only the worker's next claim clears this. Never true below
+    /// feature level 2.
     /// </summary>
     public bool HasStrayHandler { get; init; }
 
@@ -25,9 +26,9 @@ internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Fail
 }
 
 /// <summary>
-/// What the journal stores about a projection. A change makes a new record, and leaves the arrays alone.
-/// Its bytes have one offset for each range of slices with the same offset. Then the workers with a stray
-/// handler follow, each as the offset of an empty range, which 0.3.0 ignores.
+/// What the journal stores about a projection. It is immutable, including its arrays. The encoding has one
+/// offset for each range of slices with the same offset. Then come the workers with a stray handler, each
+/// encoded as the offset of an empty range, which 0.3.0 ignores.
 /// </summary>
 /// <param name="Tag">The tag of its events; empty for all events.</param>
 /// <param name="Owners">One for each worker.</param>
@@ -40,8 +41,8 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     public bool IsPaused { get; init; }
 
     /// <summary>
-    /// Whether the journal has lost events, and no operator has reset or resumed the projection since. Below
-    /// feature level 7, the first claim clears it instead.
+    /// Set when the journal loses events, and cleared when an operator resets or resumes the projection.
+    /// Below feature level 7, the first worker to claim its slices clears it.
     /// </summary>
     public bool HasLoss { get; init; }
 
@@ -113,7 +114,8 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     /// <summary>Ends all claims. No worker reads or stores anything until it has claimed again.</summary>
     public ProjectionRecord WithoutOwners() => this with { Owners = new SliceOwner[Owners.Length] };
 
-    /// <summary>Ends the claim of the worker with a slice. A pause still waits for that worker.</summary>
+    /// <summary>Ends the claim of the worker that owns a slice. A pause still waits for that
+    /// worker.</summary>
     public ProjectionRecord WithoutClaimOf(int slice) =>
         WithOwnerOf(slice, owner => owner.EndClaim(IsPaused));
 

@@ -25,7 +25,7 @@ internal sealed record ListMissing : JournalRefusal;
 /// <summary>The journal has no such projection, or an unfinished import hides it.</summary>
 internal sealed record UnknownProjection : JournalRefusal;
 
-/// <summary>The journal has its limit of projections.</summary>
+/// <summary>The journal already has the maximum number of projections.</summary>
 internal sealed record TooManyProjections : JournalRefusal;
 
 /// <summary>The token does not own the slices: the worker is replaced, paused or removed.</summary>
@@ -37,14 +37,15 @@ internal sealed record UnknownOffset : JournalRefusal;
 /// <summary>The projection has no event at that offset, or has handled it.</summary>
 internal sealed record NotPending : JournalRefusal;
 
-/// <summary>The projection has yet to get to that event: it is at or before this offset.</summary>
+/// <summary>The projection has not reached that event: it is still at or before this offset.</summary>
 internal sealed record NotReached(long Offset) : JournalRefusal;
 
 /// <summary>An event is emitted to an id that has no sequence numbers left.</summary>
 internal sealed record NumbersUsedUp(ReadOnlyMemory<byte> Id) : JournalRefusal;
 
-/// <summary>A run of one worker's events.</summary>
-/// <param name="Reached">The page has all its events after the query's offset, up to this one.</param>
+/// <summary>A page of one worker's events.</summary>
+/// <param name="Reached">The page has all of the worker's events after the query's offset, up to
+/// here.</param>
 /// <param name="LastOffset">The offset of the journal's last event.</param>
 /// <param name="Passed">The number of other workers' events that the server has passed over.</param>
 /// <param name="Items">The events, as in a <see cref="Page"/>.</param>
@@ -53,16 +54,16 @@ internal sealed record SlicePage(long Reached, long LastOffset, long Passed, Rea
     /// <summary>These pages are large, because workers must keep up with all writers.</summary>
     public const int BytesMax = 1024 * 1024;
 
-    /// <summary>A worker stores its offset once it has passed over so many events of others.</summary>
+    /// <summary>A worker stores its offset once it has skipped this many events of other workers.</summary>
     public const int PassedMax = 256;
 
     public IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadItems() => Page.ReadItems(Items);
 }
 
-/// <summary>Keys and values, each after its length.</summary>
+/// <summary>Keys and values, each with a length prefix.</summary>
 internal sealed record PairPage(ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>A list of this size may continue on another page.</summary>
+    /// <summary>A page of at least this size is full, so the list may continue on another page.</summary>
     public const int FullBytes = 1024 * 1024;
 
     public List<(byte[] Key, byte[] Value)> ReadPairs()
@@ -74,7 +75,7 @@ internal sealed record PairPage(ReadOnlyMemory<byte> Bytes)
     }
 }
 
-/// <summary>How far a projection, or one of its workers, has got.</summary>
+/// <summary>The progress of a projection, or of one of its workers.</summary>
 /// <param name="Record">The projection.</param>
 /// <param name="Offset">All events up to this offset are handled.</param>
 /// <param name="LastOffset">The journal's last offset.</param>

@@ -2,7 +2,7 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Projections;
 
-/// <summary>A command for the projection with a name.</summary>
+/// <summary>A command for the named projection.</summary>
 internal abstract record ProjectionCommand(ReadOnlyMemory<byte> Name) : JournalCommand;
 
 /// <summary>
@@ -45,7 +45,7 @@ internal sealed record StoreOffset(
 /// An event that a handler has handled, as opposed to one that was skipped or filtered out.
 /// </summary>
 /// <param name="Offset">The event's offset.</param>
-/// <param name="Effects">The number of its effects, without those on totals.</param>
+/// <param name="Effects">The number of its effects, excluding changes to totals.</param>
 /// <param name="Slice">The slice of its id; 0 if it has no such effects.</param>
 internal readonly record struct HandledOffset(long Offset, int Effects = 0, int Slice = 0);
 
@@ -61,7 +61,7 @@ internal sealed record PauseProjection(ReadOnlyMemory<byte> Name) : ProjectionCo
 /// <summary>Ends a pause.</summary>
 internal sealed record ResumeProjection(ReadOnlyMemory<byte> Name) : ProjectionCommand(Name);
 
-/// <summary>Lets a projection begin again after an offset, or at the end for the highest number.</summary>
+/// <summary>Restarts a projection after an offset; <c>long.MaxValue</c> means the journal's end.</summary>
 internal record ResetProjection(ReadOnlyMemory<byte> Name, long AfterOffset) : ProjectionCommand(Name)
 {
     /// <summary>
@@ -112,7 +112,7 @@ internal abstract record SliceQuery(
     ReadOnlyMemory<byte> Name, long Worker, long Token, long After, long WantedBytes)
     : JournalQuery<SlicePage?>
 {
-    /// <summary>The size that only a page with one event exceeds.</summary>
+    /// <summary>The page's size limit. Only a page with a single event may exceed it.</summary>
     public int PageBytes =>
         WantedBytes is > 0 and < SlicePage.BytesMax ? (int)WantedBytes : SlicePage.BytesMax;
 }

@@ -2,7 +2,8 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Projections;
 
-/// <summary>The slices from <c>First</c> to before <c>End</c>. Each persistence id is in one slice.</summary>
+/// <summary>The slices from <c>First</c> to <c>End</c>, exclusive. Each persistence id is in one
+/// slice.</summary>
 internal readonly record struct Slices(int First, int End)
 {
     public const int Count = 1024;

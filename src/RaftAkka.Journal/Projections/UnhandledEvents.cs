@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Projections;
 /// </summary>
 internal sealed class UnhandledEvents : IDeletionObserver
 {
-    // A record counts as one key for each block of this size.
+    // Copying a record costs one key of the step's limit for each block of this size.
     private const int BytesPerKey = 1024;
 
     private readonly IStateWriter _state;

@@ -64,7 +64,7 @@ internal sealed class Lane(Pace pace)
     /// </summary>
     public long FirstTurn { get; set; }
 
-    /// <summary>The time of the queue at which the rate allows the next invitation.</summary>
+    /// <summary>The <c>QueueTime.Now</c> at which the rate allows the next invitation.</summary>
     public long ClaimTime { get; private set; }
 
     /// <summary>Whether a message is waiting, and only the rate limit holds it back.</summary>

@@ -11,7 +11,8 @@ namespace RaftAkka.Persistence.Reminders;
 /// </param>
 internal sealed class MessageCommands(IStateWriter state, ReminderTable table, Action onErasedRecipient)
 {
-    /// <summary>The error of a message that the journal has parked. It is part of the state.</summary>
+    /// <summary>The error of a message that is parked for a suspected crash. It is part of the
+    /// state.</summary>
     public const string CrashError =
         "Its process has ended during its handler, also when it ran alone. Look for a stack overflow, a "
         + "lack of memory or an exit in that process's output.";
@@ -44,7 +45,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
 
     /// <summary>
     /// Returns true for each edit whose paced message will surely be its sender's oldest. Call it before the
-    /// first edit is applied, because a scan between them makes the engine write its collected puts.
+    /// first edit is applied, because a scan between edits makes the storage engine flush its batched puts.
     /// </summary>
     public bool[] FindOldest(List<ReminderEdit> edits)
     {
@@ -63,7 +64,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         return isOldest;
     }
 
-    /// <summary>Stores a new message in its lane. No earlier one of its sender may be pending.</summary>
+    /// <summary>Stores a new message in its lane. No earlier message of its sender may be pending.</summary>
     public void AddInLane(StoredReminder message, long writer, Pace pace, long leaderTime)
     {
         var lane = OpenLane(message, pace, new QueueTime(OfNode: message.Due, leaderTime)).Pace.Name;
@@ -154,7 +155,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
                 Put(row, Parked(status) with { Run = 0 }, Never);
                 return true;
             case MessageAction.ParkAfterErase when edit.Count > status.ParkedAtErase:
-                // A second instance's report may follow the operator's retry, and must not park it again.
+                // The guard ignores a second instance's report, which may arrive after the operator's retry.
                 var ended = status with { OpenRuns = 0, Run = 0, ParkedAtErase = edit.Count };
                 Put(row, Parked(ended) with { Error = ErasedError, ErrorTime = time.OfLeader }, Never);
                 onErasedRecipient();
@@ -263,7 +264,7 @@ internal sealed class MessageCommands(IStateWriter state, ReminderTable table, A
         row, row.Reminder with { Status = status == MessageStatus.None ? null : status, Next = next },
         row.Writer);
 
-    // The latest release to ask sets the pace.
+    // Overwrites the lane's pace, so the release that sent the latest request determines it.
     private Lane OpenLane(StoredReminder message, Pace pace, QueueTime time)
     {
         var queue = table.Open(message.Queue);

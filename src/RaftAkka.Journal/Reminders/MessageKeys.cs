@@ -24,7 +24,8 @@ internal static class MessageKeys
     public static string OfProjection(string sender, long number, long offset, byte[] idHash) =>
         $"{Prefix}{Uri.EscapeDataString(sender)}/p{number:x16}.{offset:x}.{Convert.ToHexStringLower(idHash)}";
 
-    /// <summary>The event of a key that <see cref="OfProjection"/> has made; null for another key.</summary>
+    /// <summary>Parses the handled event from a key of <see cref="OfProjection"/>; null for other
+    /// keys.</summary>
     public static (long Offset, byte[] IdHash)? CauseOf(string key) =>
         key[PrefixOf(key).Length..].Split('.') is [['p', ..], var offset, var hash]
         && long.TryParse(offset, NumberStyles.AllowHexSpecifier, null, out var parsed)
@@ -40,6 +41,7 @@ internal static class MessageKeys
             ? Uri.UnescapeDataString(key[Prefix.Length..end])
             : null;
 
-    /// <summary>The same for all messages of one sender. For another reminder, its whole key.</summary>
+    /// <summary>The key prefix shared by all messages of one sender. For other reminders, the whole
+    /// key.</summary>
     public static string PrefixOf(string key) => IsMessage(key) ? key[..(key.LastIndexOf('/') + 1)] : key;
 }

@@ -8,10 +8,10 @@ namespace RaftAkka.Persistence.Reminders;
 /// <summary>Answers the queries for a <see cref="MessagePage"/> from a view of the state.</summary>
 internal static class MessageReads
 {
-    /// <summary>A page ends after so many names, even if none of them is a message.</summary>
+    /// <summary>A page ends after this many reminder names, even if none of them is a message.</summary>
     public const int NamesMax = 1000;
 
-    // The payloads are not sent, but the engine has to read them.
+    // Limits the payload bytes per page: payloads are not sent, but the storage engine has to read them.
     private const int PayloadBytesMax = 4 * 1024 * 1024;
 
     private const byte Separator = 0xFF;
@@ -70,8 +70,8 @@ internal static class MessageReads
         return new MessagePage(messages, Next: []);
     }
 
-    // The index also has the id's other reminders, which may be millions. Of each run of them, this returns
-    // only the first name, so that the page can count the work, and then skips the rest.
+    // The index also has the id's other reminders, which may be millions. For each consecutive run of those,
+    // this returns only the first name, so that the page can count the work, and seeks past the rest.
     private static IEnumerable<byte[]> Sent(IStateReader view, long writer, byte[] from)
     {
         for (var start = from; start is not null;)
@@ -99,7 +99,7 @@ internal static class MessageReads
         while (rows.MoveNext()) yield return rows.Key[1..].ToArray();
     }
 
-    // Both sequences are sorted, and a message from the id to itself is in both.
+    // Merges two sorted sequences without duplicates: a self-addressed message appears in both.
     private static IEnumerable<byte[]> Union(IEnumerable<byte[]> first, IEnumerable<byte[]> second)
     {
         using var left = first.GetEnumerator();

@@ -36,7 +36,7 @@ internal enum MessageAction
 
 /// <summary>An instance's report or an operator's action for one pending message or reminder.</summary>
 /// <param name="Action">What it does.</param>
-/// <param name="Message">Only its names, token and due time are used.</param>
+/// <param name="Message">Only its recipient, key, token and due time are used.</param>
 internal sealed record MessageEdit(MessageAction Action, StoredReminder Message)
 {
     /// <summary>The <see cref="MessageStatus.Run"/> that begins or ends; 0 if it is unrecorded.</summary>
@@ -113,7 +113,7 @@ internal sealed record MessageEdit(MessageAction Action, StoredReminder Message)
 /// the edits that took effect.
 /// </summary>
 /// <param name="Edits">The edits.</param>
-/// <param name="NodeTime">As in a claim.</param>
+/// <param name="NodeTime">The time on the sender's clock, in ticks.</param>
 internal sealed record ChangeMessages(ReadOnlyMemory<byte> Edits, long NodeTime) : JournalCommand
 {
     /// <inheritdoc cref="ClaimReminders.IgnoresLeaderClock"/>

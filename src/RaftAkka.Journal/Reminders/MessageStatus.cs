@@ -88,7 +88,7 @@ internal sealed record MessageStatus
     /// <summary>Whether an operator should look at it.</summary>
     public bool IsTroubled => IsParked || IsFailing;
 
-    /// <summary>Whether a copy of the journal includes part of this status.</summary>
+    /// <summary>Whether a journal export includes part of this status.</summary>
     public bool IsCopied => IsTroubled || ParkedAtErase > 0;
 
     /// <summary>
@@ -120,10 +120,10 @@ internal sealed record MessageStatus
         .Number(OpenRuns).Number(Run).Number(HeldUntil).Number((long)Step).Text(Lane).Number(Turn)
         .Number(IsPaused ? 1 : 0).Number(ParkedAtErase);
 
-    /// <summary>Frees its place in a lane, and ends its hold.</summary>
+    /// <summary>Returns the status without its place in a lane and without <c>HeldUntil</c>.</summary>
     public MessageStatus Released() => this with { HeldUntil = 0, Step = LaneStep.None, Lane = "", Turn = 0 };
 
-    /// <summary>Whether only those members are set that a copy of the journal includes.</summary>
+    /// <summary>Whether only the properties that a journal export includes are set.</summary>
     public bool IsImportable(long nextAttempt) =>
         IsCopied && (!IsParked || nextAttempt == StoredReminder.TicksMax)
         && this with { Failures = 0, Error = "", ErrorTime = 0, IsParked = false, ParkedAtErase = 0 } == None;

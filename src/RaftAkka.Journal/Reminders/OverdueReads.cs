@@ -5,8 +5,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>
-/// Counts the overdue reminders among the next ones of each queue. The work does not grow with the number of
-/// reminders. The answer names ids, so the query has no scope.
+/// Counts the overdue reminders at the front of each queue. The work does not grow with the number of
+/// reminders. The answer reveals arbitrary ids, so the query has no <c>Scope</c>.
 /// </summary>
 /// <param name="DueBefore">A reminder is overdue if it was due before this time.</param>
 /// <param name="AttemptsMin">It is also overdue after so many attempts.</param>
@@ -27,7 +27,7 @@ internal sealed record OverdueQueue(long Count, List<StoredReminder> Oldest);
 /// <param name="IsComplete">False if the search has ended at a limit, so that there may be more.</param>
 internal sealed record OverdueList(List<OverdueQueue> Queues, bool IsComplete)
 {
-    /// <exception cref="InvalidDataException">The bytes are no such list.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid list.</exception>
     public static OverdueList Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);

@@ -6,15 +6,16 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Reminders;
 
-/// <summary>Applies the commands that change and claim reminders. Times are the log's, in ticks.</summary>
+/// <summary>Applies the commands that change and claim reminders. Times are log times, in ticks.</summary>
 internal sealed class ReminderCommands(
     IStateWriter state, Counters counters, ReminderTable table, IdTable ids, EventCommands events,
     MessageCommands messages)
 {
-    // A claim ends after so many bytes, so that one answer holds its reminders.
+    // A claim stops after this many bytes, so that its reminders fit into one answer.
     private const int ClaimBytesMax = 256 * 1024;
 
-    // Each acknowledgement leaves a deleted key one back-off ahead, and the engine skips those slowly.
+    // How far past the current time a claim scans. Each acknowledgement leaves a deleted key one back-off
+    // ahead, and the storage engine skips deleted keys slowly.
     private const long LookAhead = 50 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>Applies all edits, or none.</summary>
@@ -31,7 +32,7 @@ internal sealed class ReminderCommands(
     {
         var edits = ReminderEdit.ReadAll(write.Edits.Span);
 
-        // The first write of a repeated command may itself have filled the queue.
+        // Do not reject a duplicate command for the queue's limit: its first write may have filled the queue.
         if (Refusal(edits) is { } refusal && !events.IsRepeated(write)) return refusal;
 
         // Log entries from before feature level 7 stored their events unconditionally, and must replay the
@@ -45,7 +46,10 @@ internal sealed class ReminderCommands(
         return written;
     }
 
-    /// <summary>Applies edits that have no refusal. An erase of the id removes what they schedule.</summary>
+    /// <summary>
+    /// Applies edits that have passed <c>Refusal</c>. An erase of the id removes the reminders that they
+    /// schedule.
+    /// </summary>
     public void ApplyFor(ReadOnlySpan<byte> id, List<ReminderEdit> edits, long now) =>
         ApplyAll(edits, writer: ids.Find(id)?.Record.Number ?? 0, now);
 
@@ -67,7 +71,8 @@ internal sealed class ReminderCommands(
         if (table.Pauses.Covers(queue.Name))
             return new RemindersClaimed(ReminderQueue.Empty.Time, leaderTime, positions);
 
-        // All instances wake for the same message, and only the first gets it. The others need no search.
+        // Skip the scan if nothing is due: all instances wake for the same message, and only the first gets
+        // it.
         if (counters.MayHaveDecisions && queue.First.Time > now)
             return new RemindersClaimed(queue.First.Time, leaderTime, positions);
 
@@ -156,8 +161,9 @@ internal sealed class ReminderCommands(
         return bytes;
     }
 
-    // From level 5 on, a claim that finds reminders looks only a little further for the next one. In a busy
-    // queue, another claim follows anyway. In a quiet one, that finds none, and searches to the end.
+    // From feature level 5 on, a claim that finds due reminders scans only a little further for the next one.
+    // In a busy queue, another claim follows anyway. In a quiet queue, that next claim finds none, and scans
+    // to the end.
     private (long Time, long Serial) EndOfScan(ReminderQueue queue, long now)
     {
         if (!counters.MayHaveDecisions) return ReminderQueue.Empty;
@@ -225,7 +231,7 @@ internal sealed class ReminderCommands(
             table.Put(old, reminder, writer);
     }
 
-    // A delay ends by the clocks of both the sender and the leader, because either may be behind.
+    // A delay must have passed on both the sender's and the leader's clock, because either may be behind.
     private static StoredReminder Scheduled(ReminderEdit edit, long now) => DueAt(
         edit.Reminder, edit.Delay == 0 ? edit.Reminder.Due : Math.Max(edit.Reminder.Due, now + edit.Delay));
 

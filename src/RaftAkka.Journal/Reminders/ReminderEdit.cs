@@ -9,7 +9,8 @@ internal enum ReminderAction
     /// <summary>Stores or replaces the reminder, if the journal knows its queue.</summary>
     Schedule = 0,
 
-    /// <summary>As <see cref="Schedule"/>, from a node that has the recipient. It adds the queue.</summary>
+    /// <summary>As <see cref="Schedule"/>, but adds the queue. Sent by a node that hosts the
+    /// recipient.</summary>
     ScheduleKnown = 1,
 
     Cancel = 2,
@@ -33,12 +34,13 @@ internal enum ReminderAction
 /// <summary>One change of a reminder. A command applies all of its edits in their order, or none.</summary>
 /// <param name="Action">What it does.</param>
 /// <param name="Reminder">The reminder, with the members that the action needs.</param>
-/// <param name="Delay">Unless it is 0, it is not due before so many ticks after the command's time.</param>
+/// <param name="Delay">The minimum ticks from the command's time to the due time; 0 for none.</param>
 /// <param name="Limit">The number of reminders that the queue may have afterwards.</param>
 internal sealed record ReminderEdit(
     ReminderAction Action, StoredReminder Reminder, long Delay = 0, long Limit = long.MaxValue)
 {
-    /// <summary>The limit of a <see cref="ReminderAction.ScheduleInLane"/>; otherwise null.</summary>
+    /// <summary>The lane's limits for a <see cref="ReminderAction.ScheduleInLane"/>; otherwise
+    /// null.</summary>
     public Pace? Pace { get; init; }
 
     public bool Schedules => Action is ReminderAction.Schedule || AddsQueue || KeepsExisting;
@@ -46,7 +48,7 @@ internal sealed record ReminderEdit(
     public bool KeepsExisting =>
         Action is ReminderAction.ScheduleUnlessExists or ReminderAction.ScheduleKnownUnlessExists;
 
-    /// <summary>Whether its sender has the recipient, so that it may add the queue.</summary>
+    /// <summary>Whether the edit may add the queue, because its sender hosts the recipient.</summary>
     public bool AddsQueue => Action
         is ReminderAction.ScheduleKnown or ReminderAction.ScheduleKnownUnlessExists
         or ReminderAction.ScheduleInLane;
@@ -102,7 +104,7 @@ internal sealed record ReminderEdit(
             all.Add(new ReminderEdit(action, reminder, delay, limit) { Pace = pace });
             if (action is ReminderAction.Cancel or ReminderAction.Acknowledge) continue;
 
-            // Lists and exports read the serializer's id and the manifest.
+            // Validate the serializer's id and the manifest now, because lists and exports will read them.
             var message = new Unpacker(all[^1].Reminder.Message);
             message.SignedNumber();
             message.Bytes();

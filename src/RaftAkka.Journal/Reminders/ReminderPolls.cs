@@ -4,9 +4,9 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>
-/// The nodes that wait at this server for the first time of a queue of reminders to change.
+/// The long polls at this server that wait for a change in the time of a queue's first reminder.
 /// </summary>
-/// <param name="encode">Makes the bytes of an answer.</param>
+/// <param name="encode">Serializes an answer.</param>
 internal sealed class ReminderPolls(Func<QueueStart, byte[]> encode)
 {
     private readonly Dictionary<string, HashSet<Poll>> _waiting = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed class ReminderPolls(Func<QueueStart, byte[]> encode)
     private IStateReader? _state;
     private Pauses _pauses = Pauses.None;
 
-    /// <summary>Call it also when the pauses have changed.</summary>
+    /// <summary>Call it when the state is opened, and when the pauses have changed.</summary>
     public void OnOpened(IStateReader state)
     {
         (_state, _pauses) = (state, Pauses.ReadFrom(state));
@@ -38,7 +38,7 @@ internal sealed class ReminderPolls(Func<QueueStart, byte[]> encode)
         return poll;
     }
 
-    // An unknown queue counts as overdue, so the node claims, which adds the queue.
+    // Reports an unknown queue as overdue, so that the node sends a claim, which adds the queue.
     private long FirstOf(string queue) =>
         _state is null || ReminderTable.FindQueue(_state, queue) is not { } found ? 0
         : _pauses.Covers(queue) ? ReminderQueue.Empty.Time

@@ -8,10 +8,10 @@ namespace RaftAkka.Persistence.Reminders;
 /// <summary>Answers the queries for reminders from a view of the state.</summary>
 internal static class ReminderReads
 {
-    // A search reads so many bytes of one queue and of all queues, but at least one reminder of each.
+    // The bytes that a search reads per queue and in total. It reads at least one reminder of each queue.
     private const int SearchedBytesMax = 1024 * 1024, AllSearchedBytesMax = 8 * SearchedBytesMax;
 
-    // A small reminder counts as so many bytes, for its two look-ups.
+    // A small reminder is counted as this many bytes, to cover the cost of its two lookups.
     private const int RowBytesMin = 1024;
 
     public static List<StoredReminder> List(ListReminders query, IStateReader view)

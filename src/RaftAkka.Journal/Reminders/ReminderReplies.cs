@@ -6,10 +6,10 @@ namespace RaftAkka.Persistence.Reminders;
 /// <param name="Found">The number of edits that have found a reminder with their name.</param>
 internal sealed record RemindersChanged(long Found) : JournalReply;
 
-/// <summary>The result of a claim. It has no messages, because sessions keep results.</summary>
+/// <summary>The result of a claim. It omits the messages, because client sessions store results.</summary>
 /// <param name="First">The time at which the queue's next reminder can be claimed.</param>
 /// <param name="LeaderTime">The time of the claim in the log.</param>
-/// <param name="Positions">Names the claimed reminders for <see cref="ReadClaimed"/>.</param>
+/// <param name="Positions">Identifies the claimed reminders for <see cref="ReadClaimed"/>.</param>
 internal sealed record RemindersClaimed(long First, long LeaderTime, IReadOnlyList<QueuePosition> Positions)
     : JournalReply;
 
@@ -19,7 +19,7 @@ internal readonly record struct QueuePosition(long Time, long Serial);
 /// <summary>A write refers to a reminder that is already acknowledged, canceled or replaced.</summary>
 internal sealed record MessageNotPending : JournalRefusal;
 
-/// <summary>No node has had the recipients of a queue.</summary>
+/// <summary>No node has ever hosted the recipients of this queue.</summary>
 internal sealed record UnknownRecipient(string Queue) : JournalRefusal;
 
 /// <summary>A queue has this many reminders, and the edits would exceed its limit.</summary>

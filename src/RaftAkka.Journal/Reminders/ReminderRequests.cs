@@ -12,8 +12,8 @@ internal sealed record WriteWithReminders(
     : WriteEvents(Id, Known, Events);
 
 /// <summary>
-/// Claims the reminders of a queue that are due by the clocks of both the leader and the node. Nobody gets
-/// them again for a back-off, which doubles with each attempt. Times are in ticks.
+/// Claims the reminders of a queue that are due by the clocks of both the leader and the node. They cannot be
+/// claimed again until a back-off has passed, which doubles with each attempt. Times are in ticks.
 /// </summary>
 internal record ClaimReminders(
     ReadOnlyMemory<byte> Queue, long NodeTime, long CountMax, long MinBackoff, long MaxBackoff)
@@ -26,9 +26,9 @@ internal record ClaimReminders(
 }
 
 /// <summary>
-/// Raises the state to feature level 1, which shows that all servers know reminders and projections. Their
-/// first use then does not depend on an answer from each server. Servers of earlier releases have no request
-/// for that, so this is a claim that cannot find a reminder.
+/// Raises the state to feature level 1, which shows that all servers support reminders and projections. Their
+/// first use then need not wait for an answer from each server. Earlier releases have no request that only
+/// raises the level, so this is a claim that cannot find a reminder.
 /// </summary>
 internal sealed record AdoptReminders()
     : ClaimReminders("/"u8.ToArray(), NodeTime: 0, CountMax: 0, MinBackoff: 0, MaxBackoff: 0);
@@ -41,9 +41,9 @@ internal sealed record ReadClaimed(ReadOnlyMemory<byte> Queue, IReadOnlyList<Que
 }
 
 /// <summary>Reads a page of reminders, in the order of their <see cref="StoredReminder.Name"/>s.</summary>
-/// <param name="Prefix">The beginning of their names.</param>
-/// <param name="CountMax">The most that the page may have.</param>
-/// <param name="After">The name of the last one of the page before; empty for the first page.</param>
+/// <param name="Prefix">The prefix of their names.</param>
+/// <param name="CountMax">The maximum number of reminders in the page.</param>
+/// <param name="After">The last name on the previous page; empty for the first page.</param>
 internal sealed record ListReminders(
     ReadOnlyMemory<byte> Prefix, long CountMax, ReadOnlyMemory<byte> After = default)
     : JournalQuery<List<StoredReminder>>
@@ -56,11 +56,11 @@ internal sealed record ListReminders(
 
 /// <summary>
 /// Reads a page of the pending messages that the writes of an id have sent, or that are addressed to a
-/// recipient, in the order of their names. The answer names other ids, so the query has no scope.
+/// recipient, in the order of their names. The answer reveals other ids, so the query has no <c>Scope</c>.
 /// </summary>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Recipient">Empty for none.</param>
-/// <param name="CountMax">The most that the page may have.</param>
+/// <param name="CountMax">The maximum number of messages in the page.</param>
 /// <param name="From">The <see cref="MessagePage.Next"/> of the page before; empty for the first.</param>
 internal sealed record ListMessages(
     ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Recipient, long CountMax,
@@ -81,8 +81,8 @@ internal sealed record ListClaimedOnce(
 }
 
 /// <summary>
-/// Finds the reminder with the earliest due time among the next ones of each queue. The answer has at most
-/// one. The work does not grow with the number of reminders.
+/// Finds the reminder with the earliest due time among those at the front of each queue. The answer has at
+/// most one reminder. The work does not grow with the number of reminders.
 /// </summary>
 /// <param name="Prefix">The beginning of the queues' names.</param>
 /// <param name="Before">Only reminders whose next attempt is before this time count.</param>
@@ -92,7 +92,7 @@ internal sealed record FindOldestReminder(ReadOnlyMemory<byte> Prefix, long Befo
     public override ReadOnlyMemory<byte> Scope => Prefix;
 }
 
-/// <summary>Waits until the first time of a queue is not the known one.</summary>
+/// <summary>Waits until the time of a queue's first reminder differs from <c>KnownFirst</c>.</summary>
 internal sealed record PollReminders(ReadOnlyMemory<byte> Queue, long KnownFirst) : JournalQuery<QueueStart>
 {
     public override ReadOnlyMemory<byte> Scope => Queue;

@@ -17,7 +17,7 @@ internal sealed record ReminderRow(StoredReminder Reminder, long Serial, long Wr
 /// </summary>
 internal sealed class ReminderTable(IStateWriter state, Counters counters, ReminderPolls polls)
 {
-    // The queues that the current command uses, each with the time that polls know.
+    // The queues that the current command uses, each with its First.Time before the command.
     private readonly Dictionary<string, (ReminderQueue Queue, long Before)> _open =
         new(StringComparer.Ordinal);
 
@@ -141,7 +141,7 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
 
     /// <summary>Deletes what an erased id has scheduled, and detaches what survives.</summary>
     /// <param name="writer">The id's number.</param>
-    /// <param name="from">The name to begin at. It becomes the last one that is deleted.</param>
+    /// <param name="from">The reminder name to start at. It is updated to the last name processed.</param>
     /// <returns>
     /// The number of keys; below <see cref="JournalLimits.DeleteKeysMax"/> if none is left.
     /// </returns>

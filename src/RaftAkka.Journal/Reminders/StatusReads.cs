@@ -27,7 +27,8 @@ internal static class StatusReads
             new QueueCounts(queue.Name, queue.Failing, queue.Parked, queue.Lanes.Sum(lane => lane.Waiting))));
 
     /// <summary>
-    /// A recipient handles a sender's next messages without a claim, so it has to learn of a pause.
+    /// Flags the first message if its queue is paused. A recipient handles a sender's next messages without a
+    /// claim, so it would not learn of the pause otherwise.
     /// </summary>
     public static List<StoredReminder> MarkIfPaused(List<StoredReminder> messages, IStateReader view) =>
         messages is [var first, ..] && Pauses.ReadFrom(view).Covers(first.Queue)

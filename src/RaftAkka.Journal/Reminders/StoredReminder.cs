@@ -12,14 +12,15 @@ namespace RaftAkka.Persistence.Reminders;
 /// <param name="Key">Tells the reminders of one recipient apart.</param>
 internal sealed record StoredReminder(string Recipient, string Key)
 {
-    // The flags after the names. Release 0.8.0 knows only the first one.
+    // The flags that follow the recipient and the key. Release 0.8.0 knows only the first one.
     private const int HasWriter = 1, HasStatus = 2, HasIdentity = 4;
     private const int IdentityBytes = 16;
 
     /// <summary>The last time that a <see cref="DateTime"/> holds. Sums of two do not overflow.</summary>
     public static readonly long TicksMax = DateTime.MaxValue.Ticks;
 
-    /// <summary>A random number that tells it from those that it replaces, even after a restore.</summary>
+    /// <summary>A random number that distinguishes it from reminders it replaces, even after a
+    /// restore.</summary>
     public long Token { get; init; }
 
     /// <summary>
@@ -43,15 +44,15 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>The time from which it can be claimed: the due time, or the end of its back-off.</summary>
     public long Next { get; init; }
 
-    /// <summary>What <c>Payloads</c> writes.</summary>
+    /// <summary>The serialized message, as <c>Payloads</c> writes it.</summary>
     public byte[] Message { get; init; } = [];
 
     /// <summary>The persistence id whose write has scheduled it; null if there is none.</summary>
     public string? Writer { get; init; }
 
     /// <summary>
-    /// The trace context of the aggregate's decision that has scheduled it; usually empty. It is no part of
-    /// the body, so only the state and the aggregates' own query have it.
+    /// The trace context of the aggregate's decision that has scheduled it; usually empty. It is not part of
+    /// <c>WriteBody</c>, so only the state and the answer to <c>ReadMessages</c> have it.
     /// </summary>
     public byte[] Trace { get; init; } = [];
 
@@ -67,7 +68,8 @@ internal sealed record StoredReminder(string Recipient, string Key)
     /// <summary>Its failures and open claims. A claim that has ended in a wait does not count.</summary>
     public long CountedAttempts => (long)OpenClaims + (Status?.Failures ?? 0);
 
-    /// <summary>The recipient without an entity's id. Its nodes claim the reminders of that name.</summary>
+    /// <summary>The queue's name: the recipient without an entity's id. Nodes claim reminders by
+    /// queue.</summary>
     public string Queue => Recipient.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
         ? Recipient[..(slash + 1)]
         : Recipient;
@@ -162,7 +164,7 @@ internal sealed record StoredReminder(string Recipient, string Key)
         return fields.Bytes(bytes);
     }
 
-    /// <summary>Writes all but the names, identity and status, which the state has elsewhere.</summary>
+    /// <summary>Writes all but the names, identity and status, which the state stores separately.</summary>
     public Packer WriteBody(Packer fields) => fields
         .Number(Token).Number(Due).Number(Interval).Number(Attempts).Number(Claimed).Number(Next)
         .Bytes(Message);

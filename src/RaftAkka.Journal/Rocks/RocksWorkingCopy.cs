@@ -9,16 +9,18 @@ namespace RaftAkka.Persistence.Rocks;
 internal sealed class RocksWorkingCopy
     : IWorkingCopy, IPurgeable, IBoundToPath, IBacklogged, ILevelledLayout, ISizedRanges
 {
-    // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
-    // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
+    // The size of a deleted value is only known by reading it. After this many deletes without a checkpoint,
+    // only one in SampleEvery is read. That is a prime, so the sample does not keep hitting the same key of
+    // each record.
     private const int MeasuredDeletesMax = 1024;
     private const int SampleEvery = 17;
 
-    // A memtable ends after 1,000 deleted ranges, and takes about 1 MiB even then.
+    // The backlog cost of one range deletion: a memtable is flushed after 1,000 of them, and takes about 1
+    // MiB even then.
     private const int BytesOfDeletedRange = 1024;
 
-    // RocksDB writes some small files for a new family. A full disk must not stop the server for that, so the
-    // family waits for a later batch.
+    // The free space needed to add a column family, for which RocksDB writes some small files. A full disk
+    // must not stop the server for that, so with less space the family is added in a later batch.
     private const int BytesToAddFamily = 4 * 1024 * 1024;
 
     private readonly CheckpointStore _checkpoints;
@@ -118,7 +120,8 @@ internal sealed class RocksWorkingCopy
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
 
-        // A paused or idle server would otherwise wait for work that has failed, or never begins.
+        // Issue an empty write. A paused or idle server would otherwise wait for background work that has
+        // failed, or never begins.
         if (Backlog.Percent >= BacklogRule.SlowFrom) _database.WriteNothing();
         _backlog.Measure();
         return Backlog;
@@ -163,7 +166,7 @@ internal sealed class RocksWorkingCopy
     {
         if (_purge is null || _purge.Through < through) _purge = new(through, _reclaimer.PurgeAsync());
 
-        // A view keeps the old database open.
+        // The purge is not finished while a read view keeps the old database open.
         var stage = _purge.Stage(newest);
         return stage == PurgeStage.Clean && !_folder.IsAlone() ? PurgeStage.Working : stage;
     }
@@ -198,7 +201,7 @@ internal sealed class RocksWorkingCopy
         _database.Dispose();
     }
 
-    // The database would not refuse a call while a view keeps it open.
+    // Checks for disposal here, because the database still accepts calls while a view keeps it open.
     private void WritePuts()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);

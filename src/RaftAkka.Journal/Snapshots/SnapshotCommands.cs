@@ -13,7 +13,7 @@ internal sealed class SnapshotCommands
 {
     private const int ChunksMax = JournalLimits.SnapshotBytesMax / JournalLimits.ChunkBytesMax;
 
-    // A delete reads the records, which may be as large as a chunk.
+    // Limits the bytes per delete step, which reads records that may each be as large as a chunk.
     private const int DeleteBytesMax = 16 * 1024 * 1024;
 
     private readonly IStateWriter _state;
@@ -115,7 +115,7 @@ internal sealed class SnapshotCommands
         var range = delete.Range;
         if (range.From > range.To || _ids.Find(delete.Id.Span) is not { } id) return Done.Instance;
 
-        // The bound only rises while no snapshot remains below the scan.
+        // Raise id.SnapshotsFrom only while no snapshot remains below the scan's position.
         var (from, isFirst) = (Math.Max(range.From, id.SnapshotsFrom), range.From <= id.SnapshotsFrom);
         if (from > range.To) return Done.Instance;
 
@@ -141,7 +141,7 @@ internal sealed class SnapshotCommands
         return Done.Instance;
     }
 
-    // -1 if the upload has expired, or is one of another id.
+    // Returns -1 if the upload has expired, or belongs to another id.
     private long ChunksOf(long upload, ReadOnlySpan<byte> id)
     {
         if (_state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Upload(upload)) is not { } stored)
@@ -154,7 +154,7 @@ internal sealed class SnapshotCommands
 
     public void DeleteUploads(ReadOnlySpan<byte> id)
     {
-        // No upload exists then, and the engine skips the keys of finished ones slowly.
+        // Skip the scan if no upload exists, because the storage engine skips deleted keys slowly.
         if (_nextExpiry == long.MaxValue) return;
 
         using var uploads = _state.Scan("U"u8, "V"u8);

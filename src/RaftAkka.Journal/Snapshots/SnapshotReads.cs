@@ -15,14 +15,15 @@ internal static class SnapshotReads
     public static FoundSnapshot Find(FindSnapshot query, IStateReader view, long lastOffset, Packer items) =>
         Find(query, IdRecord.Find(view, query.Id.Span), view, lastOffset, items);
 
-    /// <summary>The same, for an id whose record is read already.</summary>
+    /// <summary>An overload for an id whose record has already been read.</summary>
     public static FoundSnapshot Find(
         FindSnapshot query, IdRecord? id, IStateReader view, long lastOffset, Packer items)
     {
         var found = id is { } stored ? Newest(query.Range, view, stored) : FoundSnapshot.None;
         if (query.Extras == SnapshotExtras.None) return found;
 
-        // The page would wait for the chunks, and a read refuses the events of an unfinished import.
+        // Omit the events for a chunked snapshot, because the client must read the chunks first. Also omit
+        // them during an import, when reads of events are rejected.
         var header = found.Header ?? default;
         var addsEvents = query.Extras == SnapshotExtras.LastOffsetAndEvents
             && header.Chunks == 0 && !ImportLock.IsHeldIn(view);
@@ -36,7 +37,7 @@ internal static class SnapshotReads
         };
     }
 
-    // The upload alone would let a client read any id's chunks.
+    // Checks that the upload belongs to the id's snapshot, or a client could read any id's chunks.
     public static byte[] Chunk(ReadChunk query, IStateReader view)
     {
         var keys = new Keys(stackalloc byte[Keys.ShortBytes]);

@@ -13,7 +13,7 @@ internal readonly record struct SnapshotRange(
 /// <param name="Id">The persistence id.</param>
 /// <param name="Upload">The number that the servers gave to chunk 0, which begins a new upload.</param>
 /// <param name="Index">The chunk's place in the upload.</param>
-/// <param name="Chunk">Bytes of the maximum size.</param>
+/// <param name="Chunk">Exactly <c>JournalLimits.ChunkBytesMax</c> bytes.</param>
 internal sealed record StageChunk(
     ReadOnlyMemory<byte> Id, long Upload, long Index, ReadOnlyMemory<byte> Chunk) : JournalCommand
 {
@@ -21,7 +21,7 @@ internal sealed record StageChunk(
     public long Known { get; init; }
 
     /// <summary>
-    /// The snapshot's bytes from here on, so that the leader refuses it before it fills a disk.
+    /// The bytes left to upload, so that the leader can reject the snapshot before it fills a disk.
     /// </summary>
     public long RemainingBytes { get; init; }
 

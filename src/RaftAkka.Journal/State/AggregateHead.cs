@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.State;
 /// <summary>What the journal records about an aggregate's writes. Any other id has the default.</summary>
 /// <param name="Revision">The number of its decisions.</param>
 /// <param name="DecidedThrough">
-/// Up to this sequence number, its decisions have stored all events, so no entity has left a command's id.
+/// All events up to this sequence number come from decisions, so no entity has stored a command id for them.
 /// </param>
 internal readonly record struct AggregateHead(long Revision, long DecidedThrough = 0)
 {

@@ -4,8 +4,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.State;
 
 /// <summary>
-/// The ids of the commands whose events are stored. Each belongs to the last event of its write, and moves
-/// and ends with that event. The ids have keys of their own, so no reader of events sees them.
+/// The ids of the commands whose events are stored. Each command id belongs to the last event of its write,
+/// and is moved and deleted with that event. They have separate keys, so no reader of events sees them.
 /// </summary>
 /// <remarks>An <c>owner</c> is the <see cref="IdRecord.Number"/> of a persistence id.</remarks>
 internal sealed class CommandIdTable(IStateWriter state, Counters counters)

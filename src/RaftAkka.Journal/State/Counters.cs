@@ -3,7 +3,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.State;
 
-/// <summary>The last numbers that the journal has given out. Commands change them in memory.</summary>
+/// <summary>The last offset, id number and upload number assigned. Commands change them in memory.</summary>
 internal sealed class Counters
 {
     // The format is the feature level plus 1, so that a release cannot open a state beyond its level.
@@ -27,19 +27,20 @@ internal sealed class Counters
     /// <summary>Whether commands follow the rules of level 2: see <see cref="AdoptRules"/>.</summary>
     public bool HasStrictRules => Level >= 2;
 
-    /// <summary>False until the first command of level 4, which brings the ids of commands.</summary>
+    /// <summary>False until the first command of feature level 4, which introduces command ids.</summary>
     public bool MayHaveCommandIds => Level >= 4;
 
-    /// <summary>False until the first command of level 5, which brings the decisions of aggregates.</summary>
+    /// <summary>False until the first command of feature level 5, which introduces aggregate
+    /// decisions.</summary>
     public bool MayHaveDecisions => Level >= 5;
 
-    /// <summary>False until the first command of level 6, which brings the headers of events.</summary>
+    /// <summary>False until the first command of feature level 6, which introduces event headers.</summary>
     public bool MayHaveHeaders => Level >= 6;
 
-    /// <summary>False until the first command of level 7, which brings the catalog.</summary>
+    /// <summary>False until the first command of feature level 7, which introduces the catalog.</summary>
     public bool HasCatalog => Level >= 7;
 
-    /// <summary>False until the first command changes one of them.</summary>
+    /// <summary>False until a command has changed a counter, and the counters have been written.</summary>
     public bool AreStored => _stored != default;
 
     public Gaps Gaps => new(LastOffset, LastId, _gaps);
@@ -68,7 +69,8 @@ internal sealed class Counters
 
     public void RaiseLevel(byte level) => Level = Math.Max(Level, level);
 
-    /// <summary>Adds a gap and continues after it, unless it does not lie behind the last one.</summary>
+    /// <summary>Adds a gap and continues after it. Ignores a gap that starts before the last one
+    /// ends.</summary>
     public void AddGap(Gap gap)
     {
         if (_gaps is [.., var last] && gap.Survived < last.Resumed) return;

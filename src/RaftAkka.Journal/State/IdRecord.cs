@@ -4,9 +4,9 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.State;
 
 /// <summary>
-/// What the state has about a persistence id. A write does not change it, which saves a key.
+/// What the state stores about a persistence id. Writing events does not update it, which saves a put.
 /// </summary>
-/// <param name="Number">The id's position among the ids, which stands for it in keys.</param>
+/// <param name="Number">The id's position among all ids. Keys contain this number instead of the id.</param>
 /// <param name="DeletedTo">The sequence number up to which its events are deleted.</param>
 /// <param name="HighestMin">A lower bound of its highest sequence number, which outlasts the events.</param>
 internal readonly record struct IdRecord(long Number, long DeletedTo, long HighestMin)
@@ -38,7 +38,8 @@ internal readonly record struct IdRecord(long Number, long DeletedTo, long Highe
     }
 
     /// <summary>
-    /// The index of the id's events. It begins after the deleted ones, which the engine skips slowly.
+    /// Scans the index of the id's events, starting after the deleted ones, which the storage engine skips
+    /// slowly.
     /// </summary>
     public IStateCursor ScanEvents(IStateReader state, long after, long to, bool descending = false) =>
         state.Scan(

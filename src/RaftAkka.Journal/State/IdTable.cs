@@ -10,7 +10,7 @@ internal sealed class KnownId(IdRecord record, long highest)
 
     public long Highest { get; set; } = highest;
 
-    /// <summary>The gap for which <c>Losses</c> has kept the number that survived.</summary>
+    /// <summary>The <c>Gap.Resumed</c> for which <c>Losses</c> has recorded its surviving number.</summary>
     public long KeptAt { get; set; }
 
     /// <summary>Caches <see cref="EraseMarks.OffsetOf"/>.</summary>
@@ -19,20 +19,22 @@ internal sealed class KnownId(IdRecord record, long highest)
     /// <summary>Caches what is stored about its aggregate's writes.</summary>
     public AggregateHead? Head { get; set; }
 
-    /// <summary>Caches <see cref="IdTable.LastUsed"/>, as far as that is above the highest number.</summary>
+    /// <summary>Caches the number of a snapshot ahead of the events, for
+    /// <see cref="IdTable.LastUsed"/>.</summary>
     public long? SnapshotAhead { get; set; }
 
-    /// <summary>The id has no snapshot below this number. The engine skips deleted ones slowly.</summary>
+    /// <summary>The id has no snapshot below this number, so scans can skip deleted keys, which are
+    /// slow.</summary>
     public long SnapshotsFrom { get; set; }
 }
 
-/// <summary>The persistence ids, with a cache, so that the write of an active id reads nothing.</summary>
+/// <summary>The persistence ids, with a cache, so that a write to an active id needs no read.</summary>
 internal sealed class IdTable(
     IStateWriter state, Counters counters, int generationBytes = JournalMemory.IdGenerationBytes)
 {
     private const int EntryBytes = 112;
 
-    // An id that is not used for a whole generation is forgotten.
+    // A two-generation cache: an id that is not used for a whole generation is evicted.
     private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _young =
         NameComparer.NewTable<KnownId>();
     private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _old =
@@ -61,7 +63,10 @@ internal sealed class IdTable(
         return Remember(id, new KnownId(record, 0) { SnapshotAhead = 0, Head = default(AggregateHead) });
     }
 
-    /// <summary>Whether neither the events reach a number, nor a snapshot after a rejected event.</summary>
+    /// <summary>
+    /// Whether an id has neither an event nor a snapshot at or above a sequence number. A snapshot can be
+    /// ahead of the events after a rejected event.
+    /// </summary>
     public bool Lacks(ReadOnlySpan<byte> name, long sequenceNr)
     {
         var id = Find(name);
@@ -72,8 +77,9 @@ internal sealed class IdTable(
     }
 
     /// <summary>
-    /// The number that an id's next event must exceed. A rejected event uses up its number, so a snapshot can
-    /// be ahead of the events, and would hide a new one up to its own number. The old rules ignore that.
+    /// The sequence number that an id's next event must exceed. A rejected event uses up its number, so a
+    /// snapshot can be ahead of the events, and would hide new events up to its own number. Below feature
+    /// level 2, snapshots are ignored.
     /// </summary>
     public long LastUsed(KnownId id)
     {
@@ -89,7 +95,7 @@ internal sealed class IdTable(
         return Math.Max(id.Highest, id.SnapshotAhead.Value);
     }
 
-    /// <summary>Removes an id, but not the keys of its number.</summary>
+    /// <summary>Removes an id's record, but not the keys that are stored under its number.</summary>
     public KnownId? Remove(ReadOnlySpan<byte> id)
     {
         if (Find(id) is not { } known) return null;

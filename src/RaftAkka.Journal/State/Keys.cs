@@ -4,8 +4,8 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Persistence.State;
 
 /// <summary>
-/// The layout of the state. A key is a letter and its parts; numbers have 8 bytes, the highest first.
-/// Events lie in the order of their offsets, so the engine hardly ever moves them again.
+/// The key layout of the state. A key is a letter and its parts; numbers are 8 bytes, big-endian.
+/// Events are keyed by ascending offset, so the storage engine's compactions hardly ever rewrite them.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -49,7 +49,7 @@ namespace RaftAkka.Persistence.State;
 /// </remarks>
 internal readonly ref struct Keys(Span<byte> buffer)
 {
-    /// <summary>The size of a buffer for every key.</summary>
+    /// <summary>A buffer size that fits any key.</summary>
     public const int Bytes = 1 + JournalLimits.IdBytesMax;
 
     /// <summary>The size of a buffer for keys without a name.</summary>
@@ -72,10 +72,11 @@ internal readonly ref struct Keys(Span<byte> buffer)
     /// <summary>The first number in a key.</summary>
     public static long Owner(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[1..]);
 
-    /// <summary>The number after a position. The highest wraps around to bytes that sort after all.</summary>
+    /// <summary>The next position. <c>long.MaxValue</c> wraps around to bytes that sort last.</summary>
     public static long After(long position) => unchecked(position + 1);
 
-    /// <summary>The key after all that continue a prefix with UTF-8 or with a number.</summary>
+    /// <summary>The exclusive upper bound of the keys that continue a prefix with UTF-8 or a
+    /// number.</summary>
     public static byte[] EndOf(ReadOnlySpan<byte> prefix) => [.. prefix, 0xFF];
 
     public static byte[] At(ReadOnlySpan<byte> prefix, long number) =>

@@ -5,7 +5,7 @@ namespace RaftAkka.Persistence.State;
 /// <summary>Looks for the keys of many prefixes at once.</summary>
 internal static class PrefixSearch
 {
-    // Opening a scan costs about as much as reading on for so many bytes.
+    // Opening a scan costs about as much as scanning this many more bytes.
     private const int BytesPerScan = 256;
 
     /// <summary>Returns for each prefix whether no key begins with it.</summary>

@@ -44,9 +44,9 @@ internal sealed class BackedUpErases : IJournalErases
 
     public IDiskStateMachine CreateMachine() => new JournalMachine();
 
-    // The restored state lacks the keys of the lost commands, whose retries would bring erased data back. A
-    // hash does not reveal its id, so this method copies all hashes. That is safe, because each one belongs
-    // to an erase that the restored state has or repeats.
+    // The restored state lacks the idempotency keys of the lost commands, whose retries would bring erased
+    // data back. A key's hash does not reveal its id, so this method copies all hashes. That is safe, because
+    // each one belongs to an erase that the restored state has or repeats.
     public List<byte[]> Describe(List<RequestedErase> erases, IStateReader later) =>
     [
         .. erases.Select(erase => Encode(erase, later)),
@@ -63,7 +63,7 @@ internal sealed class BackedUpErases : IJournalErases
 
     private static byte[] Encode(RequestedErase erase, IStateReader later)
     {
-        // The erase of release 0.8.0 names no recipients.
+        // An erase of release 0.8.0 lists no recipients, so look them up in the catalog.
         var request = (EraseWithRecipients)RequestDecoder.Decode(erase.Request);
         if (request.Recipients is [] && AggregateRecipients.Find(new(request.Id), later) is [_, ..] known)
             request = request with { Recipients = known, IsAggregate = true };

@@ -23,12 +23,12 @@ namespace RaftAkka.Persistence.Storage;
 /// </summary>
 /// <remarks>
 /// Each event is stored once, under its offset, with one small key for its id and one for each tag. A write
-/// names the highest sequence number that its writer knows, and fails if the id has a higher one. So the
-/// client sends one write of an id at a time.
+/// includes the highest sequence number that its writer knows, and fails if the id has a higher one. So the
+/// client sends one write per id at a time.
 /// <para>
-/// The client of a query holds its offset. It reads pages from views until it reaches the end, and then
-/// polls. Polls are answered from the newest 2 to 4 MiB of events in memory; an older offset sends the client
-/// back to the pages.
+/// A query's client keeps track of its own offset. It reads pages from read views of the state until it
+/// reaches the end, and then long-polls. Polls are answered from the newest 2 to 4 MiB of events in memory; a
+/// client with an older offset goes back to reading pages.
 /// </para>
 /// </remarks>
 public sealed class JournalMachine :
@@ -46,10 +46,10 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public byte FeatureLevelMax => RequestFrame.FeatureLevelMax;
 
-    /// <summary>Whether a state whose events have no column family yet stays without one.</summary>
+    /// <summary>Whether to skip adding the events' column family to a state that lacks it.</summary>
     internal bool KeepsLayout { get; init; }
 
-    /// <summary>Null unless this process may keep data current from the machine.</summary>
+    /// <summary>Reports applied changes to caches in this process; null if it may keep none.</summary>
     internal ReplicaFeed? Feed { get; init; }
 
     /// <inheritdoc cref="PurgeTable.Waiting"/>
@@ -121,7 +121,7 @@ public sealed class JournalMachine :
             StoreDecisions or ImportKeys => new(command.Length),
             ChangeReminders change => new(GrowthOfEdits(change.Edits.Span)),
 
-            // An actor needs a snapshot before it can delete its events.
+            // May use the reserved space, because an actor must save a snapshot before it can delete events.
             StoreSnapshot => new(command.Length, MayUseSpare: true),
             ChangeCatalog => new(command.Length, MayUseSpare: true),
             ChangeMessages { Edits: var all } when MessageEdit.ReadAll(all.Span).Exists(HasError) =>
@@ -133,7 +133,8 @@ public sealed class JournalMachine :
             ImportEvents import => new(import.Items.Length + (2 * import.CommandIds?.Length ?? 0)),
             ImportReminders or ImportProjections or ImportMarks or ImportViews => new(command.Length),
 
-            // A kept event is written a second time. The delete frees those that lack the tags of the views.
+            // An event that is kept for a view is written again. The delete may still use the reserved space
+            // if the views filter by tag, because it frees the events without those tags.
             DeleteEvents delete when _state?.Holds.Of(delete.Id) is [_, ..] holds =>
                 new(command.Length, MayUseSpare: !holds.Exists(hold => hold.KeepsAllTags)),
             _ => new(0),
@@ -163,11 +164,11 @@ public sealed class JournalMachine :
         }
         catch (InvalidDataException e)
         {
-            // The leader has validated the command, so it runs a newer version or another machine.
+            // The leader accepted this command, so the leader must run a newer version or another machine.
             throw new UnknownCommandException($"The journal cannot apply a command: {e.Message}.", e);
         }
 
-        // Commands of level 1 only raise the state's level if they store its new keys.
+        // Level 1 is not raised here: its commands only raise the state's level if they store its new keys.
         if (FeatureLevelOf(command.Body.Span) is > 1 and var level) State.Counters.RaiseLevel(level);
         var reply = State.Apply(request, command.Time.UtcTicks);
         State.Purges.EndCommand(command.Time.UtcTicks);
@@ -247,7 +248,7 @@ public sealed class JournalMachine :
     private static int GrowthOfWrite(WriteEvents write) =>
         write.Events.Length + (2 * write.CommandId?.Length ?? 0);
 
-    // Cancels and acknowledgements pass on a full disk.
+    // Cancellations and acknowledgements count as no growth, so they are accepted on a full disk.
     private static int GrowthOfEdits(ReadOnlySpan<byte> edits) =>
         ReminderEdit.ReadAll(edits).Exists(edit => edit.Schedules) ? edits.Length : 0;
 

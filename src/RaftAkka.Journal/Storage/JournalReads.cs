@@ -14,7 +14,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
 
-/// <summary>Gives each query of a view to its feature.</summary>
+/// <summary>Dispatches each query that reads a view of the state to its feature's reader.</summary>
 internal static class JournalReads
 {
     /// <exception cref="InvalidDataException">The query cannot be answered; the message says why.</exception>

@@ -16,7 +16,7 @@ using RaftAkka.Protocol.Entries;
 namespace RaftAkka.Persistence.Storage;
 
 /// <summary>
-/// One opened state, with all that is cached from it. It gives each command to its feature.
+/// An opened state, with everything that is cached from it. Dispatches each command to its feature's handler.
 /// </summary>
 internal sealed class JournalState
 {
@@ -106,7 +106,8 @@ internal sealed class JournalState
     public JournalReply Apply(JournalCommand command, long now)
     {
         _feed.BeginCommand(now);
-        // A tool of 0.8.0 can still connect, and must not drop sent messages or forget keys.
+        // Convert the old erase: a tool of 0.8.0 can still connect, and its erase must not drop sent messages
+        // or forget idempotency keys.
         if (command is EraseId old && Counters.HasCatalog) command = old.ToErase();
 
         _snapshots.Expire(now);
@@ -222,7 +223,7 @@ internal sealed class JournalState
         ChangeCatalog change => _catalog.Change(change),
         AdoptRules or AdoptHeaders => Done.Instance,
 
-        // Its bytes are those of an empty chunk, which every release refuses.
+        // A probe is encoded as an empty chunk, which every release rejects.
         ProbeWrite => new UploadGone(),
         _ => throw new ArgumentException($"{command.GetType().Name} has no handler.", nameof(command)),
     };

@@ -6,7 +6,7 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
 
-/// <summary>Pauses and resumes the deliveries of one class, or all deliveries and projections.</summary>
+/// <summary>Pauses or resumes delivery for one recipient type, or all deliveries and projections.</summary>
 internal sealed class PauseCommands(
     IStateReader state, ReminderTable reminders, ProjectionTable table, ProjectionCommands projections)
 {

@@ -11,8 +11,8 @@ using RaftAkka.Persistence.Views;
 namespace RaftAkka.Persistence.Storage;
 
 /// <summary>
-/// Hears on the machine's thread of each change of a history, before the server counts the command as
-/// applied. Its members must neither block nor throw, and run none of the application's code.
+/// Is notified on the state machine's thread of each change to an id's events, before the server counts the
+/// command as applied. Its members must not block, throw, or run application code.
 /// </summary>
 internal interface IReplicaWatcher
 {
@@ -26,7 +26,7 @@ internal interface IReplicaWatcher
     void OnAllChanged();
 }
 
-/// <summary>Connects the machines that one server has in its life with their watcher. Thread-safe.</summary>
+/// <summary>Connects a server's successive state machines to one watcher. Thread-safe.</summary>
 internal sealed class ReplicaFeed
 {
     private volatile IReplicaWatcher? _watcher;
@@ -62,7 +62,7 @@ internal sealed class ReplicaFeed
                     if (effect is EmitEvent emit) watcher.OnChanged(emit.Id.Span);
                 break;
 
-            // The first step of an erase has removed its id.
+            // These change no id's events. For ContinueErasing, the erase's first step has removed the id.
             case ContinueErasing or StageChunk or StoreSnapshot or RemoveSnapshots or ChangeReminders
                 or ClaimReminders or ProjectionCommand or ViewCommand or AdoptRules or ProbeWrite
                 or AdoptCatalog or ChangeCatalog:

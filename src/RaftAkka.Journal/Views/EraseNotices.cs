@@ -5,8 +5,8 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Views;
 
 /// <summary>
-/// Tells views of erases, in the order of the events. A notice has the offset that its erase has used up, and
-/// the form of an event with sequence number 0. It has the id, so a purge drops it.
+/// Tells views of erases, in order with the events. A notice has the offset that its erase has used up, and
+/// the form of an event with sequence number 0. It contains the erased id, so a purge drops it.
 /// </summary>
 internal sealed class EraseNotices(IStateWriter state, HoldTable holds)
 {

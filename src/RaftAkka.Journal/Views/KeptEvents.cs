@@ -6,15 +6,16 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Persistence.Views;
 
 /// <summary>
-/// The deleted events that views still read. They have keys of their own, so all other readers see a delete
-/// as they do without views.
+/// The deleted events that views still read. They are stored under separate keys, so all other readers see
+/// them as deleted.
 /// </summary>
 internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKeeper
 {
-    // A record counts as one key for so many of its bytes.
+    // A record costs one key of the step's limit for each block of this size.
     private const int BytesPerKey = 1024;
 
-    // The engine skips the keys of finished erases slowly, so it is only asked while there may be one.
+    // Avoids scanning for unfinished erases when there are none: the storage engine skips deleted keys
+    // slowly.
     private bool _mayHaveUnfinished = true;
 
     /// <summary>The index of an id's kept events after an offset.</summary>
@@ -108,7 +109,7 @@ internal sealed class KeptEvents(IStateWriter state, HoldTable holds) : IEventKe
         IStateReader view, ReadOnlySpan<byte> hash, long from, long before) =>
         view.Scan(IndexKey(hash, from), IndexKey(hash, before));
 
-    // The engine skips deleted keys slowly, so the next step begins behind them.
+    // The storage engine skips deleted keys slowly, so the next step begins after them.
     private void StoreProgress(ReadOnlySpan<byte> hash, long from, long before)
     {
         using var value = new Packer();

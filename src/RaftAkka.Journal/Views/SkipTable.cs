@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Views;
 
 /// <summary>
 /// The skips of all views. Each change raises <see cref="ViewMarks.SkipRevision"/>, which every page of a
-/// view carries. So a copy can tell whether its cached skips match the page.
+/// view carries. So each copy of a view can tell whether its cached skips match the page.
 /// </summary>
 internal sealed class SkipTable(IStateWriter state)
 {
@@ -44,7 +44,7 @@ internal sealed class SkipTable(IStateWriter state)
     }
 
     /// <param name="command">The operator's command.</param>
-    /// <param name="isAwaited">Whether a copy has yet to pass the event.</param>
+    /// <param name="isAwaited">Whether any copy of the view has yet to pass the event.</param>
     /// <param name="now">The command's time, in ticks.</param>
     public JournalReply Skip(SkipViewEvent command, bool isAwaited, long now)
     {
@@ -52,7 +52,8 @@ internal sealed class SkipTable(IStateWriter state)
             return new SkipRefused(SkipObstacle.IsErase);
         if (FindEvent(state, command.Offset) is not { } record) return new SkipRefused(SkipObstacle.NoEvent);
 
-        // The skip would outlast the erase, and would cover the events that the id stores after it is reused.
+        // Reject an erased id's event: the skip would outlast the erase, and cover the id's events after
+        // reuse.
         EventFields.OfRecord(record, out var id);
         if (EraseMarks.OffsetOf(state, id) > command.Offset) return new SkipRefused(SkipObstacle.IsErased);
 

@@ -9,7 +9,7 @@ namespace RaftAkka.Persistence.Views;
 /// <summary>Answers the queries of views from one state. A page refers to the buffer <c>items</c>.</summary>
 internal static class ViewAnswers
 {
-    // One query passes over about so many keys that it has no use for.
+    // Roughly the most irrelevant keys that one query skips.
     private const int PassedMax = 8192;
 
     public static ViewPage Read(ReadView query, IStateReader state, long last, Packer items)
@@ -24,7 +24,8 @@ internal static class ViewAnswers
         var (reached, passed) = (last, 0);
         while (reached == last && merged.MoveNext())
         {
-            // Every view gets every notice, so that a file's position shows which ones it has taken.
+            // Every view gets every notice, so that a view file's position shows which notices it has
+            // applied.
             var record = merged.Record;
             var isWanted = EraseNotices.IsNotice(record) || selection.Reads(record);
             var isFull = isWanted
@@ -44,8 +45,8 @@ internal static class ViewAnswers
         ImportLock.RequireOpen(state);
         var selection = ViewSelection.Decode(query.Selection.Span);
 
-        // A rejected write uses up a sequence number, so the count below also misses events that never were.
-        // It is only needed for ids that no whole hold has kept.
+        // A rejected write uses up a sequence number, so the count below also reports events as missing that
+        // never existed. So count only for ids that no hold with IsWhole covers.
         var whole =
             HoldTable.Read(state).FindAll(one => one.Hold.IsWhole && one.Selection.CoversTag(selection));
         using var ids = state.Scan([(byte)'I', .. query.From.Id.Span], "J"u8);

@@ -28,7 +28,7 @@ internal sealed class ViewCommands(
         _ => throw new ArgumentException($"{command.GetType().Name} has no handler.", nameof(command)),
     };
 
-    /// <summary>Makes every file invalid, because it may have lost events, or lack an erase.</summary>
+    /// <summary>Invalidates every view file, because it may contain lost events, or lack an erase.</summary>
     public void OnLoss(Gap gap)
     {
         foreach (var one in holds.All)
@@ -53,7 +53,8 @@ internal sealed class ViewCommands(
         var known = holds.Find(end.Name, ViewSelection.Decode(end.Selection.Span));
         if (known?.Hold.Token != end.Token) return new UnknownView();
 
-        // A search that ends after another one may have taken events with other tags for a gap.
+        // Keep IsWhole once it is set: a search that ends later may have mistaken events with other tags for
+        // a gap.
         holds.Put(known with { Hold = new ViewHold(end.Token, known.Hold.IsWhole || !end.HasGaps) });
         return Done.Instance;
     }
@@ -77,7 +78,7 @@ internal sealed class ViewCommands(
         return Done.Instance;
     }
 
-    // One report stands for all evicted copies, so that no purge passes over them in silence.
+    // One placeholder report represents all evicted copies, so that no purge silently skips them.
     private void Evict(ReadOnlySpan<byte> name, (byte[] Key, CopyReport Report) copy, long now)
     {
         state.Delete(copy.Key);

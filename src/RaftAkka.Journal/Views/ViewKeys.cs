@@ -33,7 +33,7 @@ internal static class ViewKeys
 
     public static ReadOnlySpan<byte> Unfinished => "Vx"u8;
 
-    /// <summary>The key after all with one of the prefixes above.</summary>
+    /// <summary>The exclusive upper bound of the keys with one of the prefixes above.</summary>
     public static byte[] EndOf(ReadOnlySpan<byte> kind) => [kind[0], (byte)(kind[1] + 1)];
 
     public static byte[] Named(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> rest) =>
@@ -46,6 +46,6 @@ internal static class ViewKeys
             ? (both[..length].ToArray(), both[length..].ToArray())
             : throw new InvalidDataException("a key of a view is incomplete");
 
-    /// <summary>Stands for an id in keys. Unlike the id's number, it is the same after an import.</summary>
+    /// <summary>Represents an id in keys. Unlike the id's number, it is the same after an import.</summary>
     public static byte[] HashOf(ReadOnlySpan<byte> id) => SHA256.HashData(id)[..16];
 }

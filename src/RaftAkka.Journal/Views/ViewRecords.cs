@@ -10,14 +10,16 @@ namespace RaftAkka.Persistence.Views;
 /// their selections differ.
 /// </summary>
 /// <param name="Token">
-/// Names the history that files were built from. A loss, an import and a new registration change it.
+/// Identifies the history that view files were built from. A data loss, an import or a new registration
+/// changes it.
 /// </param>
 /// <param name="IsWhole">Whether the journal is known to have all events of the selection.</param>
 internal sealed record ViewHold(long Token, bool IsWhole)
 {
     /// <summary>
-    /// Whether the search for gaps has not ended. The search counts an id's kept events, and cannot know the
-    /// tags of the others. So until then, the hold keeps the events of its ids whatever their tags.
+    /// Whether the search for missing events is unfinished. The search counts an id's kept events, and cannot
+    /// know the tags of events that were not kept. So until it ends, the hold keeps its ids' events whatever
+    /// their tags.
     /// </summary>
     public bool AwaitsSearch { get; init; }
 
@@ -67,16 +69,16 @@ internal sealed record ViewMarks(long LastErase, long DroppedThrough, long Purge
     }
 }
 
-/// <summary>The history that a copy's file was built from, and how far.</summary>
+/// <summary>The history that a view's file was built from, and how far the file has got.</summary>
 /// <param name="Token">The <see cref="ViewHold.Token"/>.</param>
 /// <param name="BegunAt">
-/// The journal's last offset when the file was begun. Erases up to there have left it no event to read.
+/// The journal's last offset when the file was created. The file has read no event that was erased by then.
 /// </param>
-/// <param name="Offset">The offset of the last item that the file has taken; 0 if there is none.</param>
-/// <param name="Hash">That item's <see cref="HashOf"/>. It tells a journal from a copy of its disk.</param>
+/// <param name="Offset">The offset of the last item that the file has applied; 0 if there is none.</param>
+/// <param name="Hash">That item's <see cref="HashOf"/>. It tells a journal from a clone of its disk.</param>
 internal readonly record struct ViewPosition(long Token, long BegunAt, long Offset = 0, long Hash = 0)
 {
-    // A record begins with its id, its number, its time and its writer.
+    // Hashing the start is enough: a record begins with its id, sequence number, time and writer.
     private const int HashedBytesMax = 8192;
 
     public static long HashOf(ReadOnlySpan<byte> record) => long.MaxValue

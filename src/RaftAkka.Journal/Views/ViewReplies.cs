@@ -5,13 +5,13 @@ namespace RaftAkka.Persistence.Views;
 /// <summary>The view has this hold.</summary>
 internal sealed record ViewRegistered(ViewHold Hold) : JournalReply;
 
-/// <summary>The journal has its limit of holds.</summary>
+/// <summary>The journal already has the maximum number of holds.</summary>
 internal sealed record TooManyViews : JournalRefusal;
 
 /// <summary>The journal has no such view, hold or copy.</summary>
 internal sealed record UnknownView : JournalRefusal;
 
-/// <summary>A copy that uses the hold is not silent.</summary>
+/// <summary>A copy of the view that uses the hold has reported recently.</summary>
 internal sealed record ViewInUse : JournalRefusal;
 
 /// <summary>A step has looked at the kept events up to an offset, and more follow.</summary>
@@ -22,7 +22,7 @@ internal enum SkipObstacle
 {
     NoEvent = 0,
 
-    /// <summary>The offset is that of an erase's notice.</summary>
+    /// <summary>The item at the offset is an erase notice, not an event.</summary>
     IsErase = 1,
 
     /// <summary>An unfinished erase has yet to delete the event.</summary>
@@ -36,7 +36,7 @@ internal enum SkipObstacle
 /// <summary>The refusal of <see cref="SkipViewEvent"/>.</summary>
 internal sealed record SkipRefused(SkipObstacle Obstacle) : JournalRefusal;
 
-/// <summary>Whether a file can continue. The numbers are part of the format.</summary>
+/// <summary>Whether a view's file can still be updated. The numbers are part of the format.</summary>
 internal enum FileVerdict
 {
     Valid = 0,
@@ -47,12 +47,12 @@ internal enum FileVerdict
     /// <summary>The journal ends before the file's offset, or has another event there.</summary>
     OtherEvents = 2,
 
-    /// <summary>A purge has dropped the notice of an erase that the file has not taken.</summary>
+    /// <summary>A purge has dropped an erase notice that the file has not applied.</summary>
     MissedErase = 3,
 }
 
-/// <summary>A run of a view's items. It has none unless the file is valid.</summary>
-/// <param name="Verdict">Whether the file can continue.</param>
+/// <summary>A page of a view's items. It is empty unless the view's file is valid.</summary>
+/// <param name="Verdict">Whether the file can still be updated.</param>
 /// <param name="Reached">The page has all items after the query's offset, up to this one.</param>
 /// <param name="LastOffset">The journal's last offset.</param>
 /// <param name="PurgeThrough">See <see cref="ViewMarks"/>.</param>
@@ -67,7 +67,7 @@ internal sealed record ViewPage(
     public long SkipRevision { get; init; }
 }
 
-/// <summary>How a step of the search has ended. The numbers are part of the format.</summary>
+/// <summary>How a step of <c>FindDeleted</c> has ended. The numbers are part of the format.</summary>
 internal enum SearchOutcome
 {
     FoundNone = 0,
@@ -79,5 +79,5 @@ internal enum SearchOutcome
 internal readonly record struct SearchPlace(ReadOnlyMemory<byte> Id, long After = 0, long Counted = 0);
 
 /// <param name="Outcome">How the step has ended.</param>
-/// <param name="Place">Has the id with deleted events, or is where the next step begins.</param>
+/// <param name="Place">The id with deleted events if one was found, or where the next step begins.</param>
 internal sealed record DeletedSearch(SearchOutcome Outcome, SearchPlace Place = default);

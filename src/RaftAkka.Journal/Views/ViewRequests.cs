@@ -3,10 +3,10 @@ using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Persistence.Views;
 
-/// <summary>A command about views. An unfinished import refuses it.</summary>
+/// <summary>A command about views. It is rejected while an import is unfinished.</summary>
 internal abstract record ViewCommand : JournalCommand;
 
-/// <summary>A command for the view with a name.</summary>
+/// <summary>A command for the named view.</summary>
 internal abstract record NamedViewCommand(ReadOnlyMemory<byte> Name) : ViewCommand;
 
 /// <summary>Adds a hold with a token, unless the view has one with that selection.</summary>
@@ -18,11 +18,13 @@ internal sealed record EndSearch(
     ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection, long Token, bool HasGaps = false)
     : NamedViewCommand(Name);
 
-/// <summary>Stores the report of a copy, if the view has a hold.</summary>
+/// <summary>Stores the report of one instance's copy of a view, if the view has a hold.</summary>
 /// <param name="Name">The view's name.</param>
 /// <param name="Copy">The id in the copy's folder: see <see cref="CopyId"/>.</param>
 /// <param name="Report">The report.</param>
-/// <param name="HasNewFolder">Whether its folder was empty. It then replaces others at its place.</param>
+/// <param name="HasNewFolder">
+/// Whether the copy's folder was empty. The report then replaces the other reports for the same location.
+/// </param>
 internal sealed record ReportCopy(
     ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy, CopyReport Report, bool HasNewFolder)
     : NamedViewCommand(Name);
@@ -31,7 +33,9 @@ internal sealed record ReportCopy(
 internal sealed record ForgetCopy(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Copy)
     : NamedViewCommand(Name);
 
-/// <summary>Ends a hold, unless a running copy uses it. The reports go with a view's last hold.</summary>
+/// <summary>
+/// Removes a hold, unless a running copy uses it. Removing a view's last hold also removes its reports.
+/// </summary>
 internal sealed record RemoveView(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Selection)
     : NamedViewCommand(Name);
 
@@ -67,7 +71,7 @@ internal sealed record ReleaseEvents(long After) : ViewCommand;
 /// <summary>Asks all copies to clear their folders of what was erased up to now.</summary>
 internal sealed record BeginViewPurge : ViewCommand;
 
-/// <summary>Deletes the notices of erases up to an offset. A copy that has missed one builds again.</summary>
+/// <summary>Deletes the erase notices up to an offset. A copy that has missed one is rebuilt.</summary>
 internal sealed record DropNotices(long Through) : ViewCommand;
 
 /// <summary>Stores what <see cref="ExportViews"/> has read, and gives the holds a token.</summary>
@@ -92,5 +96,5 @@ internal sealed record ListViews(ReadOnlyMemory<byte> After) : JournalQuery<Pair
 /// <summary>Reads a page of the skips of all views, after a key.</summary>
 internal sealed record ListSkips(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;
 
-/// <summary>Reads a page of what a copy of the journal needs for views, after a key.</summary>
+/// <summary>Reads a page of the view state for a journal export, after a key.</summary>
 internal sealed record ExportViews(ReadOnlyMemory<byte> After) : JournalQuery<PairPage>;

@@ -11,10 +11,10 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Persistence.Wire;
 
-/// <summary>Converts the answers to queries to and from their frozen bytes. Null has no bytes.</summary>
+/// <summary>Converts the answers to queries to and from their frozen encoding. Null is empty.</summary>
 internal static class AnswerCodec
 {
-    /// <summary>A decoded answer refers to the bytes.</summary>
+    /// <summary>The decoded answer points into the buffer; it does not copy it.</summary>
     /// <exception cref="InvalidOperationException">A page is refused, because its id was erased.</exception>
     public static TAnswer Decode<TAnswer>(JournalQuery<TAnswer> query, ReadOnlyMemory<byte> bytes)
     {
@@ -58,13 +58,13 @@ internal static class AnswerCodec
         return [.. WriteStart(fields, page).Written, .. page.Items.Span];
     }
 
-    // Its bytes are those of a page, with the passed events in the place of the deleted ones.
+    // Encoded as a Page, with Passed in the field DeletedTo.
     public static byte[] Encode(SlicePage? page) => page is null
         ? []
         : Encode(new Page(page.Reached, page.LastOffset, page.LastOffset, page.Passed, page.Items));
 
-    // The offset has all bits inverted. No record begins with a negative number, so the answer of a server
-    // of 0.2.0, which is only the record, differs from one with extras.
+    // The offset is written with all bits inverted, so it is negative. No record begins with a negative
+    // number, so a client can tell an answer with extras from the bare record that a server of 0.2.0 sends.
     public static byte[] Encode(FoundSnapshot found)
     {
         using var fields = new Packer();

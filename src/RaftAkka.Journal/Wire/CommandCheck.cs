@@ -12,13 +12,13 @@ using RaftAkka.Persistence.Views;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>
-/// Decides which bytes are a valid command. The leader asks before the log, and each server again before it
-/// applies them, so the rules of a released kind never change.
+/// Validates commands. The leader checks a command before appending it to the log, and each server checks it
+/// again before applying it, so the rules for a released command kind must never change.
 /// </summary>
 internal static class CommandCheck
 {
     /// <summary>Decodes a command, and checks all of it.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no valid command.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid command.</exception>
     public static JournalCommand Decode(ReadOnlyMemory<byte> bytes)
     {
         var frame = RequestFrame.Decode(bytes);
@@ -141,7 +141,7 @@ internal static class CommandCheck
                 $"a command changes at most {JournalLimits.ReminderEditsMax} reminders");
     }
 
-    // Returns their number.
+    // Returns the number of edits.
     private static int CheckEdits(ReadOnlySpan<byte> bytes, JournalCommand command, byte level)
     {
         var edits = ReminderEdit.ReadAll(bytes);

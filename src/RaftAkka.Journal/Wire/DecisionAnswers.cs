@@ -8,8 +8,9 @@ namespace RaftAkka.Persistence.Wire;
 /// <summary>Converts the answers to the aggregates' queries to and from their frozen bytes.</summary>
 internal static class DecisionAnswers
 {
-    // A status ends with its gaps, so no field can be appended. An id without events cannot have an entity's
-    // key, so this list can serve as a flag. A client of 0.8.0 that has asked for no keys ignores it.
+    // Encodes HasOnlySnapshots. A status ends with its gaps, so no field can be appended. An id without
+    // events cannot have an entity's key, so this list can serve as the flag. A client of 0.8.0 that has
+    // asked for no keys ignores it.
     private static readonly UsedKey?[] OnlySnapshotsMark = [new(Fingerprint: null, Outcome: null)];
 
     private enum KeyCode

@@ -59,14 +59,14 @@ internal readonly record struct ReplyFrame(
 }
 
 /// <summary>
-/// Converts replies to and from their <see cref="ReplyFrame"/>s. Released commands share their codes, so the
-/// command says which reply a code stands for.
+/// Converts replies to and from their <see cref="ReplyFrame"/>s. Released commands share reply codes, so a
+/// code's meaning depends on the command.
 /// </summary>
 internal static class ReplyCodec
 {
     public static byte[] Encode(JournalReply reply) => FrameOf(reply).Encode();
 
-    /// <exception cref="InvalidDataException">The bytes are no reply to that command.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a reply to that command.</exception>
     public static JournalReply Decode(JournalCommand command, ReadOnlyMemory<byte> bytes)
     {
         var frame = ReplyFrame.Decode(bytes);

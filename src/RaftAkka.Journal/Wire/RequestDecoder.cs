@@ -9,12 +9,12 @@ using RaftAkka.Persistence.Snapshots;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>
-/// Takes each request out of its <see cref="RequestFrame"/>. See <see cref="RequestEncoder"/>.
+/// Decodes each request from its <see cref="RequestFrame"/>. See <see cref="RequestEncoder"/>.
 /// </summary>
 internal static class RequestDecoder
 {
     /// <summary>Decodes a request. <see cref="CommandCheck"/> also checks what a command carries.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no request.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid request.</exception>
     public static JournalRequest Decode(ReadOnlyMemory<byte> bytes) => Decode(RequestFrame.Decode(bytes));
 
     public static JournalRequest Decode(in RequestFrame frame) =>

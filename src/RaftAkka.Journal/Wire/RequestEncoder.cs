@@ -9,7 +9,7 @@ using RaftAkka.Persistence.Snapshots;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>
-/// Puts each request into its <see cref="RequestFrame"/>. Tests hold the bytes of every type.
+/// Encodes each request as a <see cref="RequestFrame"/>. Tests pin the bytes of every request type.
 /// </summary>
 internal static class RequestEncoder
 {
@@ -27,7 +27,8 @@ internal static class RequestEncoder
     private static RequestFrame OfAll(FrameKind kind, ReadOnlyMemory<byte> name = default) =>
         new(kind, Source.All, name);
 
-    // It travels plus 1, in a number that 0.2.0 ignores, and that its clients leave at 0.
+    // Encodes a known offset plus 1, so 0 means none. Release 0.2.0 ignores the field, and its clients leave
+    // it at 0.
     private static long Known(long? offset) => offset + 1 ?? 0;
 
     private static long Flag(bool isSet) => isSet ? 1 : 0;
@@ -111,7 +112,7 @@ internal static class RequestEncoder
         Data = save.LastBytes,
     };
 
-    // Its sixth number begins the data.
+    // A frame has only five numbers, so the sixth, Known, is prepended to the data.
     private static RequestFrame OfSaveAhead(StoreSnapshotAhead save)
     {
         using var data = new Packer();

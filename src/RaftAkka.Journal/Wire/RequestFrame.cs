@@ -108,12 +108,12 @@ internal enum FrameKind
 /// <summary>
 /// The frozen bytes of every request: <c>J</c>, the format's version, kind, source, name, five numbers, the
 /// edits of reminders for the kinds that have them, the command ids of events at level 4, and data up to the
-/// end. The numbers mean something else for each kind, so only <see cref="RequestEncoder"/> and
+/// end. The meaning of the numbers depends on the kind, so only <see cref="RequestEncoder"/> and
 /// <see cref="RequestDecoder"/> use them.
 /// </summary>
 internal readonly record struct RequestFrame(FrameKind Kind, Source Source, ReadOnlyMemory<byte> Name)
 {
-    /// <summary>Later clients recognize an old server by these words in a failure.</summary>
+    /// <summary>Newer clients recognize an old server by this text in its error message.</summary>
     public const string UnknownFormat = "the request has format";
 
     /// <summary>
@@ -187,7 +187,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             ? (byte)(version - Version)
             : default;
 
-    /// <exception cref="InvalidDataException">The bytes are no request.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid request.</exception>
     public static RequestFrame Decode(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Span is not [Mark, var version, ..])
@@ -209,7 +209,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
             || (level, kind) is (LevelOfCatalog, FrameKind.ImportViews or FrameKind.ImportProjections)
             || (level, kind, source) is (LevelOfCatalog, FrameKind.ChangeReminders, Source.All);
 
-        // Later clients recognize a server that lacks a query by these words, too.
+        // Newer clients also match this error text, to recognize a server that lacks a query.
         if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 

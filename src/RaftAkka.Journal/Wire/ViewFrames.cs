@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Wire;
 /// <summary>Converts the requests of views to and from their <see cref="RequestFrame"/>s.</summary>
 internal static class ViewFrames
 {
-    /// <returns>Null if the request is of another feature.</returns>
+    /// <returns>Null if the request belongs to another feature.</returns>
     public static RequestFrame? Encode(JournalRequest request) => request switch
     {
         RegisterView add =>
@@ -60,7 +60,7 @@ internal static class ViewFrames
         _ => null,
     };
 
-    /// <returns>Null if the request is of another feature.</returns>
+    /// <returns>Null if the request belongs to another feature.</returns>
     public static JournalRequest? Decode(in RequestFrame frame) => frame.Kind switch
     {
         FrameKind.RegisterView => new RegisterView(frame.Name, Selection: frame.Data, Token: frame.N5),
