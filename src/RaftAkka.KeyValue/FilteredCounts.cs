@@ -3,8 +3,9 @@ using RaftAkka.KeyValue.Data;
 namespace RaftAkka.KeyValue;
 
 /// <summary>
-/// Counts the keys that pass a query's filters. The store counts the whole range, as etcd does, and its log
-/// has such commands. So the client asks for the keys instead, which servers of any version answer.
+/// Counts the keys that pass a query's filters. The store ignores filters in a count, as etcd does, and its
+/// log already has such commands. So the client fetches the keys and counts them, which works with servers of
+/// any version.
 /// </summary>
 internal static class FilteredCounts
 {
@@ -30,14 +31,14 @@ internal static class FilteredCounts
         return new RangeResult(first.Revision, [], first.Entries.Count + more, HasMore: false);
     }
 
-    /// <summary>The transaction that reads the keys which another one counts.</summary>
+    /// <summary>Rewrites a transaction so that its filtered counts read the keys instead.</summary>
     public static Transaction KeysOf(Transaction transaction) => transaction with
     {
         Then = [.. transaction.Then.Select(KeysOf)],
         Else = [.. transaction.Else.Select(KeysOf)],
     };
 
-    /// <summary>Turns the result of that transaction into the result of the original.</summary>
+    /// <summary>Converts the rewritten transaction's result into the result of the original.</summary>
     public static async Task<TransactionResult> CountAsync(
         Transaction original, Task<TransactionResult> keys) =>
         Counted(original, await keys.ConfigureAwait(false));

@@ -12,7 +12,8 @@ namespace RaftAkka.KeyValue;
 /// </remarks>
 public sealed class KeptLease : IAsyncDisposable
 {
-    // The rest is for the drift of the clocks, a late timer, and the holder to stop its work.
+    // The remaining tenth allows for clock drift, a late timer, and the time the holder needs to stop its
+    // work.
     private const double HeldShare = 0.9;
 
     private readonly Lock _lock = new();
@@ -21,7 +22,7 @@ public sealed class KeptLease : IAsyncDisposable
     private readonly Action<KeptLease> _ended;
     private readonly ITimer _deadline;
 
-    // Not disposed: they have no timer, and callers use their tokens after the end.
+    // Never disposed: these sources have no timer, and callers use their tokens after the lease has ended.
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenSource _lapsed = new();
     private long _renewalSent;
@@ -157,7 +158,7 @@ public sealed class KeptLease : IAsyncDisposable
         }
         catch (AggregateException)
         {
-            // On a timer's thread, a callback's exception would end the process.
+            // Ignored, because on a timer's thread a callback's exception would end the process.
         }
     }
 }

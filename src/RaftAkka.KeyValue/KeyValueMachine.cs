@@ -60,7 +60,8 @@ public sealed partial class KeyValueMachine
     /// <summary>The number of keys.</summary>
     internal int Count => _state.Count;
 
-    /// <summary>Counters for the live page. Any thread may read them: each is one field, but they may be of different moments.</summary>
+    /// <summary>Counters for the live page. Any thread may read them: each is one field, but together they
+    /// are no consistent snapshot.</summary>
     internal (long Revision, int Keys, long Bytes, int Leases, int Watches) Counters =>
         (Revision, Count, _state.Bytes, _state.Leases.Count, _watches.Count);
 
@@ -75,7 +76,8 @@ public sealed partial class KeyValueMachine
         if (command.IsFromFirstRelease && FirstReleaseLimits.RefusalOf(body) is { } refusal)
             return Reply.Refused(refusal);
 
-        // An older leader did not know this command, so the servers of its version refuse it.
+        // The leader that logged this command was too old to know it. Reject it, as servers of that version
+        // do.
         if (Request.ClaimedLevelOf(body) > command.FeatureLevel) return SkipUndecodable();
         if (RecordChange.Decode(body) is { } change) return change.ApplyTo(_state);
         if (Guard.Remove(ref body)?.RefusalOf(body, _state) is { } unmet) return unmet;
@@ -89,7 +91,8 @@ public sealed partial class KeyValueMachine
         switch (request.Kind)
         {
             case RequestKind.Transaction:
-                // Servers that started with different snapshots may differ in their earlier history.
+                // Bound reads by OpenedAt: servers that started from different snapshots may differ in
+                // earlier history.
                 var earliest = Math.Max(_state.EarliestRevision, _state.Etcd?.OpenedAt ?? 0);
                 return new TransactionRun(_state, request.Dialect, earliest).Execute(request.Transaction!);
             case RequestKind.Watch when request.Watch.IsRunning:
@@ -144,7 +147,7 @@ public sealed partial class KeyValueMachine
 
     internal KeyValueState State => _state;
 
-    // In every format, the revision follows the first byte.
+    // In every snapshot format, the revision follows the first byte.
     long IManagedState.NumberAfterLoss(long now, UInt128 stateStart, long lastLoss) =>
         RevisionClock.At(now, Math.Max(long.CreateTruncating(stateStart >> 8), lastLoss));
 
@@ -167,8 +170,9 @@ public sealed partial class KeyValueMachine
 
     private byte[] Apply(LeaderCommand command)
     {
-        // The number is from the RevisionClock, and so ahead of all lost revisions. A fixed step would repeat
-        // them if one backup is restored twice. It is only for a clock that is behind.
+        // Skip to the command's number, which is from the RevisionClock, and so ahead of all lost revisions.
+        // The fixed step is only for a clock that is behind, because it repeats revisions if one backup is
+        // restored twice.
         if (command.Kind == LeaderCommandKind.LimitMemory) _state.MemoryLimit = command.Number;
         else Replace(_state.SkipTo(command.Number > Revision ? command.Number : Revision + RevisionsSkippedWithoutClock));
         return [];
@@ -223,14 +227,15 @@ public sealed partial class KeyValueMachine
         return Reply.Revision(Revision);
     }
 
-    // Only earlier requests count, so a client's compaction succeeds although the store has dropped more by itself.
+    // Only earlier compaction requests count as compacted, so a client's request succeeds even if the store
+    // has already dropped more history by itself.
     private byte[] CompactAsEtcd(long revision)
     {
         var etcd = _state.Etcd!.Value;
         if (revision <= etcd.CompactedAt) return Reply.Compacted(etcd.CompactedAt);
         if (revision > Revision) return Reply.Refused(ReplyStatus.FutureRevision);
 
-        // A watch can still begin with the revision's own changes.
+        // Compact to revision - 1, so that a watch can still begin with the revision's own changes.
         _state.Etcd = etcd with { CompactedAt = revision };
         return Compact(revision - 1);
     }

@@ -4,8 +4,9 @@ using RaftAkka.Protocol;
 namespace RaftAkka.KeyValue;
 
 /// <summary>
-/// Knows the keys that requests to a <see cref="KeyValueMachine"/> access, and which commands are for administrators. That machine
-/// brings it along. Only a state machine of your own around the store needs it as <c>raft.tls.key-policy</c>.
+/// Determines which keys a request to a <see cref="KeyValueMachine"/> accesses, and which commands are for
+/// administrators. That machine uses this policy automatically. Set it as <c>raft.tls.key-policy</c> only for
+/// a state machine of your own that wraps the store.
 /// </summary>
 public sealed class KeyValuePolicy : IKeyPolicy
 {
@@ -32,14 +33,16 @@ public sealed class KeyValuePolicy : IKeyPolicy
                 return prefixes.Any(prefix => watched.IsWithin(prefix));
         }
 
-        // The key, or the prefix of a list or of leases. A query for the store's status has none, and needs the right for all keys.
+        // Key holds a single key, or the prefix of a key or lease listing. It is empty for a status query,
+        // which therefore needs access to all keys.
         foreach (var prefix in prefixes)
             if (decoded.Key.StartsWith(prefix)) return true;
         return false;
     }
 
     /// <inheritdoc/>
-    /// <remarks>The settings of the store, compaction of its history, and the users of its etcd endpoints.</remarks>
+    /// <remarks>True for changes to the store's settings and to etcd's users, and for compaction of the
+    /// history.</remarks>
     public bool NeedsAdmin(ReadOnlySpan<byte> command)
     {
         Guard.Remove(ref command);

@@ -7,8 +7,9 @@ namespace RaftAkka.KeyValue;
 /// renewal until a lease's deadline. So use one keeper for all leases of a client. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Renewals and revocations have room of their own in client and server, so other calls cannot crowd them
-/// out. Behind your own <c>IRaftClient</c>, they are ordinary commands. They need a free thread of the pool.
+/// Renewals and revocations have reserved capacity in the client and the server, so other calls cannot crowd
+/// them out. With your own <c>IRaftClient</c>, they are ordinary commands. They need a free thread pool
+/// thread.
 /// </remarks>
 public sealed class LeaseKeeper : IAsyncDisposable
 {
@@ -38,7 +39,8 @@ public sealed class LeaseKeeper : IAsyncDisposable
     /// </param>
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The lease. It is already lost if the store needs longer for an answer than the lease lasts.</returns>
+    /// <returns>The lease. It is already lost if the store takes longer to answer than the lease
+    /// lasts.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The time to live is beyond its limits.</exception>
     /// <exception cref="KeyValueRefusedException">The store has too many leases, or the lease expired before its grant arrived.</exception>
     /// <exception cref="ObjectDisposedException">The keeper is disposed.</exception>
@@ -48,7 +50,8 @@ public sealed class LeaseKeeper : IAsyncDisposable
         var sent = _time.GetTimestamp();
         var id = await _store.GrantLeaseAsync(timeToLive, LeaseId.None, timeout, cancellationToken).ConfigureAwait(false);
 
-        // A grant that waited for a connection or an election has used up the lease's local time.
+        // Renew at once if the grant was slow: a wait for a connection or an election uses up the lease's
+        // local time.
         return _time.GetElapsedTime(sent) < LeaseTimes.RenewalInterval(timeToLive)
             ? Keep(id, timeToLive, sent)
             : await RenewAndKeepAsync(id, timeToLive, timeout, cancellationToken).ConfigureAwait(false);
@@ -121,7 +124,7 @@ public sealed class LeaseKeeper : IAsyncDisposable
         }
     }
 
-    // A round does not wait for the previous one, whose time limit may be too long for a newer lease.
+    // A renewal round does not wait for the previous one, whose timeout may be too long for a newer lease.
     private void RenewDue()
     {
         KeptLease[] leases;
@@ -139,8 +142,9 @@ public sealed class LeaseKeeper : IAsyncDisposable
 
     private async Task RenewAsync(KeptLease[] leases, TimeSpan shortest)
     {
-        // The client resends a renewal until it ends. If it did so after a lease's deadline, the store would
-        // keep a lease that nobody holds, and its next holder would wait for it to expire.
+        // Cancel the call when a lease lapses. The client keeps resending a renewal, and after the deadline
+        // that would keep alive a lease that nobody holds, so its next holder would have to wait for it to
+        // expire.
         using var lapse =
             CancellationTokenSource.CreateLinkedTokenSource(Array.ConvertAll(leases, lease => lease.Lapsed));
         try

@@ -45,7 +45,8 @@ internal static class TransactionRules
         return keys;
     }
 
-    /// <summary>Whether a transaction has only single keys, and no more than one without nesting can have.</summary>
+    /// <summary>Whether a transaction uses only single keys, and no more of them than a flat transaction
+    /// can.</summary>
     public static bool HasFewKeys(Transaction transaction) =>
         KeysOf(transaction) is { Count: <= 3 * KeyValueLimits.OperationsMax } all && all.TrueForAll(keys => keys.IsKey);
 
@@ -67,7 +68,8 @@ internal static class TransactionRules
         _ => KeyRange.All,
     };
 
-    // Whether an operation at any depth matches. A nested transaction itself is none.
+    // Whether an operation at any depth matches. Nested transactions are searched, but not matched
+    // themselves.
     public static bool Has(Transaction transaction, Predicate<Operation> matches)
     {
         foreach (var operation in new BothBranches(transaction))
@@ -76,7 +78,8 @@ internal static class TransactionRules
         return false;
     }
 
-    // The longest list, and those of all nested transactions. It stops past the limit, however deep they are.
+    // The length of the longest of If, Then and Else, summed over all nested transactions too. It stops once
+    // the limit is exceeded, which bounds the recursion.
     private static int CountOf(Transaction transaction, int before = 0)
     {
         var count = before + LongestListOf(transaction);
@@ -86,7 +89,8 @@ internal static class TransactionRules
         return count;
     }
 
-    // Each nested transaction has what its ancestors have left, whatever its siblings take.
+    // Each nested transaction may use the operations that its ancestors have left over, regardless of its
+    // siblings.
     private static bool FitsEachPath(Transaction transaction, int left, ref int leftInAll)
     {
         left -= LongestListOf(transaction);
@@ -120,7 +124,8 @@ internal static class TransactionRules
         Operation.DeleteOperation delete when !delete.Keys.Fits(KeyBytesMax(dialect)) => ReplyStatus.KeyOutOfLimits,
         Operation.RangeOperation range when !range.Query.Keys.Fits(KeyBytesMax(dialect)) => ReplyStatus.KeyOutOfLimits,
 
-        // Servers that started with different snapshots may have different histories, but must have the same results.
+        // Reject reads of old revisions: servers that started from different snapshots may have different
+        // histories, but must get the same results.
         Operation.RangeOperation { Query.Revision: not 0 } when dialect == Dialect.Native => ReplyStatus.Malformed,
         Operation.NestedOperation nested => CheckSizes(nested.Transaction, dialect),
         _ => ReplyStatus.Done,
@@ -132,7 +137,8 @@ internal static class TransactionRules
         : value > KeyValueLimits.ValueBytesMax ? ReplyStatus.ValueOutOfLimits
         : ReplyStatus.Done;
 
-    // The operations of Then and Else. A request passes them several times, and LINQ took longer than running it.
+    // Enumerates Then and Else without LINQ. A request enumerates them several times, and with LINQ that
+    // costs more than executing it.
     private struct BothBranches(Transaction transaction)
     {
         private readonly int _thenCount = transaction.Then.Count;

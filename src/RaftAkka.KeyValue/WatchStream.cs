@@ -15,11 +15,11 @@ internal sealed class WatchStream
     private readonly WatchProgress _progress;
     private readonly CancellationToken _stop;
 
-    // A poll stays open while progress is reported, because its server would keep it in any case.
+    // The pending poll. It stays open during a progress report, because its server would keep it in any case.
     private (Task<ReadOnlyMemory<byte>> Reply, WatchCursor Cursor)? _poll;
     private Task? _progressRequest;
 
-    // The revision up to which a progress report is owed.
+    // The revision that a requested progress report must reach; null if none is pending.
     private long? _owed;
     private bool _isRunning;
 
@@ -78,7 +78,8 @@ internal sealed class WatchStream
         }
         catch (QueryFailedException)
         {
-            // Unlike a query, this poll waits until the cluster is back. It fails if the client was stopped.
+            // Wait for the cluster with a poll, which unlike a query outlasts an outage. It fails if the
+            // client was stopped.
             await CurrentRevisionAsync().ConfigureAwait(false);
             return [];
         }
@@ -89,7 +90,7 @@ internal sealed class WatchStream
 
     private Task<ReadOnlyMemory<byte>> AskAsync(WatchCursor cursor, bool waits)
     {
-        // A watch that begins with the current revision needs a current one.
+        // A watch that starts at the current revision needs a linearizable read to learn that revision.
         var reads = cursor.After < 0 || !waits ? ReadConsistency.Linearizable : _reads;
         var request = new WatchRequest(_query, cursor, IsCurrent: reads == ReadConsistency.Linearizable)
         {

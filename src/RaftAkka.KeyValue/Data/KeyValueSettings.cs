@@ -18,7 +18,8 @@ public sealed record KeyValueSettings
     private readonly long? _storeBytesMax;
 
     /// <summary>
-    /// The minimum age of a change that is dropped, by the time of the leaders that wrote the commands. Default: 10 minutes.
+    /// How long a change stays in the history, measured by the clocks of the leaders that wrote the commands.
+    /// Default: 10 minutes.
     /// </summary>
     public TimeSpan HistoryAge
     {
@@ -46,10 +47,10 @@ public sealed record KeyValueSettings
     /// Any other value replaces the automatic limit.
     /// </summary>
     /// <remarks>
-    /// The automatic limit also counts 112 bytes for a key, 512 for a lease, and for a key with a lease 80
-    /// and the key again. Leases and their keys may exceed it by a sixteenth. The history gets the free room,
-    /// at least 16 MiB. The leader logs the limit once a quarter is used, and again when heaps or members
-    /// change.
+    /// The automatic limit also counts overhead: 112 bytes per key, 512 per lease, and for a key with a lease
+    /// another 80 plus the key's length. Leases and their keys may exceed the limit by a sixteenth. The
+    /// history gets the free space, at least 16 MiB. The leader logs the limit once a quarter is used, and
+    /// again when heaps or members change.
     /// </remarks>
     public long StoreBytesMax { get => _storeBytesMax ?? long.MaxValue; init => _storeBytesMax = value; }
 

@@ -50,8 +50,8 @@ public sealed record RangeResult(
     /// number of all keys in the range, without filters and limits.
     /// </summary>
     /// <exception cref="InvalidOperationException">
-    /// It is unknown: the filtered keys did not fit into a transaction's answer, and the further read has
-    /// failed.
+    /// The count is unknown: the filtered keys did not fit into a transaction's answer, and the follow-up
+    /// read failed.
     /// </exception>
     public long Count
     {
@@ -65,7 +65,7 @@ public sealed record RangeResult(
 
     /// <summary>The only entry, or the first one; null if there is none.</summary>
     /// <exception cref="InvalidOperationException">
-    /// It is unknown: earlier results have filled a transaction's answer, and the further read has failed.
+    /// The entry is unknown: earlier results filled a transaction's answer, and the follow-up read failed.
     /// </exception>
     public KeyValueEntry? Entry => Entries.Count > 0 ? Entries[0]
         : !HasMore ? null

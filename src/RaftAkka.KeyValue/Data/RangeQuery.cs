@@ -1,6 +1,6 @@
 namespace RaftAkka.KeyValue.Data;
 
-/// <summary>What a range query sorts by. Entries that are equal in it are sorted by their keys.</summary>
+/// <summary>What a range query sorts by. Ties are sorted by key.</summary>
 public enum RangeSort
 {
     /// <summary>The bytes of the keys.</summary>
@@ -68,7 +68,7 @@ public sealed record RangeQuery(KeyRange Keys)
     /// <summary>Whether the store reads the range from its end.</summary>
     internal bool ReadsBackwards => SortBy == RangeSort.Key && Descending;
 
-    /// <summary>Whether the first entries of the answer are only known when all of the range were read.</summary>
+    /// <summary>Whether the whole range must be read before the answer's first entries are known.</summary>
     internal bool ReadsAll => SortBy != RangeSort.Key || HasFilters;
 
     internal bool HasFilters => MinCreateRevision > 0 || MinModRevision > 0

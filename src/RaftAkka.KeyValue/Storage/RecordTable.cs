@@ -8,8 +8,8 @@ namespace RaftAkka.KeyValue.Storage;
 internal sealed record StoredRecord(long Version, byte[] Value);
 
 /// <summary>
-/// What etcd endpoints replicate for themselves, such as users. The records are apart from keys, revisions
-/// and the store's limits. No query returns them, because they hold secrets. Immutable. The format:
+/// Data that etcd endpoints replicate for their own use, such as users. The records are separate from keys,
+/// revisions and the store's limits. No query returns them, because they hold secrets. Immutable. The format:
 /// <code>
 /// i64 version, u32 number of records; for each, sorted by name:
 ///     u8 length of the name, the name in Latin-1, i64 version, u32 length of the value, the value
@@ -43,7 +43,7 @@ internal sealed record RecordTable(long Version, ImmutableSortedDictionary<strin
         Records.Sum(one => (long)RecordHeadBytes + one.Key.Length + one.Value.Value.Length) <= BytesMax
         && Records.Values.All(record => record.Value.Length <= ValueBytesMax);
 
-    /// <exception cref="InvalidDataException">The bytes are no valid table.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid table.</exception>
     public static RecordTable Read(Stream source)
     {
         using var reader = new BinaryReader(source, Encoding.Latin1, leaveOpen: true);

@@ -62,7 +62,7 @@ internal static partial class ReplyReader
         return new DeleteRangeResult(0);
     }
 
-    /// <summary>Decodes the answer to a get as that to a range query for the key.</summary>
+    /// <summary>Decodes the answer to a get as the result of a range query for that key.</summary>
     public static RangeResult? GetAsRange(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> bytes) =>
         TryGet(key, bytes, out var entry)
             ? new RangeResult(FirstRevision(bytes), entry is null ? [] : [entry], entry is null ? 0 : 1, HasMore: false)
