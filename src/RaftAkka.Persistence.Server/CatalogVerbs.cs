@@ -9,13 +9,13 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verb <c>catalog</c>, with the verb <c>accept</c> below it.</summary>
+/// <summary>The subcommand <c>catalog</c>, and its subcommand <c>accept</c>.</summary>
 internal sealed class CatalogVerbs(ToolConsole console)
 {
     private const string Statuses = " Exit status 0: done; 1: the journal has no catalog; 2: wrong usage; "
         + "3: no answer; 4: not permitted.";
 
-    // Limits each shown value, because a shape or the list of builds would fill the screen.
+    // Limits each shown value, because a class's shape or the list of builds would fill the screen.
     private const int ShownBytesMax = 200;
 
     private readonly Argument<string> _code = new("CODE")
@@ -42,7 +42,8 @@ internal sealed class CatalogVerbs(ToolConsole console)
             "raftakka-journal catalog --seed 127.0.0.1:4051") { accept }.ReadingJournal(console, ListAsync);
     }
 
-    // Options before 'accept' would apply to the listing, and the acceptance would go to the default cluster.
+    // Rejects options before 'accept': they would apply to 'catalog', and 'accept' would go to the default
+    // cluster.
     private static void RequireOwnOptions(CommandResult accept)
     {
         if (((CommandResult)accept.Parent!).Children.Any(child => child is OptionResult { Implicit: false }))
@@ -79,7 +80,8 @@ internal sealed class CatalogVerbs(ToolConsole console)
             throw ToolException.Usage(
                 $"invalid code '{MessageText.Line(code)}': no refusal can have it. Copy it again.");
 
-        // Without a catalog nothing is refused, and the change would adopt the feature level.
+        // Fail if there is no catalog: no release can have been refused, and the write would adopt feature
+        // level 7.
         await ReadAsync(run);
         await run.Journal.TryChangeCatalogAsync(revision: null, [Conflict.AcceptanceOf(code)], run.Stop);
         await console.Out.WriteLineAsync(

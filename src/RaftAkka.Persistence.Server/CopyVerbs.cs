@@ -7,7 +7,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verbs that copy a journal to a file and back.</summary>
+/// <summary>The subcommands that copy a journal to a file and back.</summary>
 internal static class CopyVerbs
 {
     private const string Statuses =

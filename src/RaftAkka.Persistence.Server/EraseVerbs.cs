@@ -11,7 +11,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verbs <c>erase</c> and <c>purge</c>.</summary>
+/// <summary>The subcommands <c>erase</c> and <c>purge</c>.</summary>
 internal static class EraseVerbs
 {
     public static Verb Erase(ToolConsole console)
@@ -40,14 +40,15 @@ internal static class EraseVerbs
                 var id = run.Line.GetRequiredValue(argument);
                 var name = ClientVerb.Name(id);
 
-                // Even the erase of an unknown id can leave a mark, for a projection that is behind.
+                // Check before erasing: even the erase of an unknown id can leave a mark, for a lagging
+                // projection.
                 var wasErased = (await run.Journal.GapsAsync(run.Stop, name)).ErasedAt > 0;
                 var first = await EraseAsync(run, name, new EraseOptions
                 {
                     Named = run.Line.GetValue(recipient) is { } text ? RecipientOf(run, text) : null,
                     DropsMessages = run.Line.GetValue(force),
 
-                    // No message arrives while the application is stopped.
+                    // Do not wait when offline: no message is delivered while the application is stopped.
                     Timeout = run.IsOffline ? default : ((IOrderingClient)run.Raft).Timeout,
                 });
                 if (first is not ({ HasRemovedId: true } or { Dropped: > 0 }) && !wasErased)

@@ -10,7 +10,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>Gives the events of a feed the ids of their commands, which the journal stores apart.</summary>
+/// <summary>Adds to a feed's events their command ids, which the journal stores separately.</summary>
 internal sealed class EventCommandIds(JournalClient journal, Feed feed, ToolConsole console)
 {
     private static readonly Page NoneEver =
@@ -19,7 +19,7 @@ internal sealed class EventCommandIds(JournalClient journal, Feed feed, ToolCons
     public async IAsyncEnumerable<RawEvent> AddToAsync(
         IAsyncEnumerable<RawEvent> events, [EnumeratorCancellation] CancellationToken stop)
     {
-        // All ids from one offset up to another.
+        // Caches the command ids of the offsets between from and to.
         var (ids, from, to) = (new Dictionary<long, ReadOnlyMemory<byte>>(), 0L, 0L);
         await foreach (var stored in events)
         {

@@ -9,7 +9,7 @@ using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verbs of <c>raftakka-journal</c>.</summary>
+/// <summary>The subcommands of <c>raftakka-journal</c>.</summary>
 internal static class JournalProgram
 {
     public const string Name = JournalAdvice.Tool;
@@ -17,9 +17,9 @@ internal static class JournalProgram
     public static CommandLine Make(ToolConsole console, CancellationToken stop) =>
         Make(console, useMembers: null, stop);
 
-    /// <param name="console">The streams.</param>
-    /// <param name="useMembers">Stands in for the servers in a test of the member verbs.</param>
-    /// <param name="stop">A signal cancels it.</param>
+    /// <param name="console">The tool's output streams.</param>
+    /// <param name="useMembers">Replaces the servers in a test of the member subcommands.</param>
+    /// <param name="stop">Canceled when the process gets a signal.</param>
     public static CommandLine Make(ToolConsole console, UseMembers? useMembers, CancellationToken stop)
     {
         var purge = new AutomaticPurge();

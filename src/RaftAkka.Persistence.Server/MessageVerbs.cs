@@ -11,7 +11,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verb <c>messages</c>, with the verbs below it.</summary>
+/// <summary>The subcommand <c>messages</c>, and its subcommands.</summary>
 internal sealed class MessageVerbs(ToolConsole console)
 {
     private const string Statuses = " Exit status 0: done; 1: no such message or class, or refused; 2: "
@@ -114,14 +114,15 @@ internal sealed class MessageVerbs(ToolConsole console)
         return text ?? "";
     }
 
-    // Accepts a trailing slash, because the verb 'reminders' writes a shard type that way.
+    // Accepts a trailing slash, because the subcommand 'reminders' prints a shard type that way.
     private static string? ClassOf(string? text) =>
         text is null ? null
         : Checked(text, "class").Split('/') is [not "" and var name, .. var rest] && rest is [] or [""] ? name
         : throw ToolException.Usage(
             $"invalid class '{MessageText.Line(text)}': expected the part of a recipient before its slash.");
 
-    // A shell turns an unquoted $from/cart-7/… into /cart-7/….
+    // Suggests quotes for a key with a leading slash: a shell turns an unquoted $from/cart-7/… into
+    // /cart-7/….
     private static ToolException NotFound(string recipient, string key) => ToolException.Failed(
         $"'{MessageText.Line(recipient)}' has no pending message with the key '{MessageText.Line(key)}'. "
         + (key.StartsWith('/')
@@ -285,8 +286,8 @@ internal sealed class MessageVerbs(ToolConsole console)
         }
         catch (RaftClientException) when (!run.Stop.IsCancellationRequested)
         {
-            // The command has already succeeded, and a role that is limited to some names may not read the
-            // status.
+            // Ignored: the command has already succeeded, and a role that is limited to some names may not
+            // read the status.
         }
 
         if (status.IsAllPaused)

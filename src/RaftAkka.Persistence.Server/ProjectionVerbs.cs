@@ -7,7 +7,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verb <c>projections</c>, with the verbs below it.</summary>
+/// <summary>The subcommand <c>projections</c>, and its subcommands.</summary>
 internal sealed class ProjectionVerbs(ToolConsole console)
 {
     private const string Statuses = " Exit status 0: done; 1: no such projection, or refused; 2: wrong "

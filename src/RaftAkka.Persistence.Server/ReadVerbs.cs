@@ -14,7 +14,7 @@ using RaftAkka.Typed;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verbs that show what a journal has. They need none of the application's types.</summary>
+/// <summary>The subcommands that show a journal's data. They need none of the application's types.</summary>
 internal sealed class ReadVerbs(ToolConsole console)
 {
     private const string Statuses = " Exit status 0: done; 1: no such id, or no journal; 2: wrong usage; "
@@ -118,7 +118,8 @@ internal sealed class ReadVerbs(ToolConsole console)
                 .Where(item => filter.IncludesEvent(item.Bytes.Span))
                 .Select(item => RawEvent.Decode(item.Position, item.Bytes.Span));
 
-            // Scripts take the last column of a line as its payload, so a pipe gets no further one.
+            // Omit the key column from piped text output, because scripts take a line's last column as the
+            // payload.
             if (run.IsJson || plainLines is not null || console.OutIsTerminal)
                 events = new EventCommandIds(run.Journal, feed, console).AddToAsync(events, run.Stop);
             try
@@ -196,13 +197,13 @@ internal sealed class ReadVerbs(ToolConsole console)
         _ => Encoding.UTF8.GetString(record.ToJson()),
     };
 
-    /// <summary>A further column for a terminal. Scripts take the last one as the payload.</summary>
+    /// <summary>An extra column, only for a terminal: scripts take the last column as the payload.</summary>
     public static string HeadersColumn(ToolConsole console, VerbRun run, EventHeaders? headers) =>
         headers is null || run.IsJson || !console.OutIsTerminal
             ? ""
             : $"\theaders: {Columns(JsonSerializer.SerializeToUtf8Bytes(headers, RawRecord.Json))}";
 
-    /// <summary>The white space behind a typed value only matters to its reader.</summary>
+    /// <summary>Trims a typed value's trailing white space, which only matters to its deserializer.</summary>
     public static byte[] Shown(int serializer, byte[] payload) =>
         serializer == TypedValueSerializer.Id ? [.. payload.AsSpan().TrimEnd(" \t\r"u8)] : payload;
 
@@ -230,7 +231,7 @@ internal sealed class ReadVerbs(ToolConsole console)
 
     private async Task<int> WriteAsync(VerbRun run, IAsyncEnumerable<string> lines, params string[] titles)
     {
-        // Without it, '--follow | head' would wait for the next event.
+        // Polls for a closed pipe. Otherwise '--follow | head' would wait for the next event.
         await using var watch = new Timer(
             _ => { if (console.OutIsBrokenPipe()) run.Raft.Dispose(); }, null, dueTime: 250, period: 250);
         try

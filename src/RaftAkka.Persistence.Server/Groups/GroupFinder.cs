@@ -10,9 +10,9 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server.Groups;
 
-/// <summary>The groups at an address, the journal first.</summary>
-/// <param name="Clients">A client of each.</param>
-/// <param name="Silence">If no server has answered, the reasons. Then the groups are unknown.</param>
+/// <summary>The Raft groups at an address, the journal first.</summary>
+/// <param name="Clients">One client for each group.</param>
+/// <param name="Silence">Why no server has answered, so that the groups are unknown; otherwise null.</param>
 internal sealed record FoundGroups(IReadOnlyList<RaftCommands> Clients, string? Silence = null)
 {
     /// <summary>Whether the servers may have a group that has no client here.</summary>
@@ -21,7 +21,8 @@ internal sealed record FoundGroups(IReadOnlyList<RaftCommands> Clients, string? 
 
 /// <summary>
 /// Finds out whether the servers at an address have a journal alone, or the two groups of an application. A
-/// server does not answer for a group that it lacks, so silence proves nothing: its status names its groups.
+/// server does not answer for a group that it lacks, so a timeout proves nothing. Instead, this reads the
+/// list of groups in a server's status.
 /// </summary>
 internal sealed class GroupFinder : IAsyncDisposable
 {
@@ -37,14 +38,14 @@ internal sealed class GroupFinder : IAsyncDisposable
         _clients.Push(First);
     }
 
-    /// <summary>The client of the group and the cluster that the command line or its defaults name.</summary>
+    /// <summary>The client for the group and cluster from the command line, or from its defaults.</summary>
     public RaftCommands First { get; }
 
     /// <summary>Whether the cluster must have the default name if the operator has given none.</summary>
     public bool RequiresName { get; init; }
 
     /// <summary>Finds the groups, and the cluster's name unless the operator has given one.</summary>
-    /// <param name="timeout">How long to wait for an answer, unless the command line says it.</param>
+    /// <param name="timeout">How long to wait for an answer, unless the command line sets a timeout.</param>
     /// <param name="stop">Cancels the search.</param>
     public async Task<FoundGroups> FindAsync(TimeSpan timeout, CancellationToken stop)
     {
@@ -53,21 +54,22 @@ internal sealed class GroupFinder : IAsyncDisposable
         if (_target.Group is not null || First.Settings.Group == Leases)
             return new([journal.Client], journal.Silence) { MayLackGroup = journal.Groups.Count != 1 };
 
-        // The journal has passed the check of the name. The leases beside it may have another one.
+        // The journal has passed the cluster name check. The leases group beside it may have another name.
         if (journal.Groups.Contains(Leases))
             return new([journal.Client, (await BesideAsync(journal, Leases, ask)).Client]);
         if (journal.Groups.Count > 0) return new([journal.Client]);
         if (journal.Silence is not null) return await FindByLeasesAsync(journal, ask);
 
-        // A command that covers only the journal could leave a group out, for example of a backup.
+        // Fail instead of guessing: a command for only the journal could leave a group out, as of a backup.
         throw ToolException.Failed(
             "The servers do not name their groups. If they are starting, try again. Otherwise they run a "
             + $"release before 0.8.0. {OldReleases.Advice}");
     }
 
     /// <summary>
-    /// The client of a journal that has answered. It asks for the cluster's name only after a refusal, so a
-    /// journal with the expected name costs no further call, and an outage no second timeout.
+    /// Returns a client of a journal that has answered. It asks for the cluster's name only after a
+    /// rejection, so a journal with the expected name costs no further call, and an outage costs no second
+    /// timeout.
     /// </summary>
     public async Task<RaftClient> FindJournalAsync(CancellationToken stop)
     {
@@ -103,7 +105,8 @@ internal sealed class GroupFinder : IAsyncDisposable
         return ClientFile.Load(_target with { FallbackCluster = none }).Settings.Cluster != none;
     }
 
-    // The journal may have another name than the default, or its server at the seed may have failed.
+    // Asks the leases group if the journal does not answer: the journal's group may not have the default
+    // name, or its server at the seed may have failed.
     private async Task<FoundGroups> FindByLeasesAsync(Answer journal, Question ask)
     {
         var unknown = new FoundGroups([journal.Client], journal.Silence);
@@ -120,12 +123,14 @@ internal sealed class GroupFinder : IAsyncDisposable
     {
         try
         {
-            // The groups share their addresses, and the seed's server of this group may be down.
+            // Use all known addresses as seeds: the groups share them, and this group's server at the seed
+            // may be down.
             return await AskAsync(Open(known, group, known.Addresses), ask with { TakesName = false });
         }
         catch (QueryFailedException) when (known.AddressesThatAnswered.Length > 0)
         {
-            // Another cluster may have taken the address of a member that is gone.
+            // Retry with only the addresses that answered: another cluster may have taken a gone member's
+            // address.
             var own = Open(known, group, known.AddressesThatAnswered);
             return await AskAsync(own, ask with { TakesName = true });
         }
@@ -165,7 +170,7 @@ internal sealed class GroupFinder : IAsyncDisposable
         public string[] AddressesThatAnswered =>
             WithOutsiders(Status.Servers.Where(server => server.Status is not null));
 
-        // A copy that is starting may have only its journal yet.
+        // One answer may not be enough: an instance that is starting may have only its journal yet.
         public bool IsEnough => Groups.Contains(Leases) || Status.HasQuorum || Status.Servers.All(
             server => server.IsReachable || !server.IsAsked || server.DialFailure is not null);
 

@@ -12,19 +12,19 @@ namespace RaftAkka.Persistence.Server.Groups;
 /// <summary>Restores each group of a backup to the folder in which its server will look for it.</summary>
 /// <param name="directory">The directory of the application, or of a journal alone.</param>
 /// <param name="server">The server's id.</param>
-/// <param name="console">The streams.</param>
+/// <param name="console">The tool's output streams.</param>
 internal sealed class GroupRestore(ServerDirectory directory, ServerId server, ToolConsole console)
 {
     /// <summary>Whether the directory is that of a journal without WithRaftCluster.</summary>
     public bool IsPlain { get; init; }
 
-    /// <summary>The only group of a target, or the new name of a file's group.</summary>
+    /// <summary>The one group to restore from a target, or the new name for a backup file's group.</summary>
     public GroupName? Group { get; init; }
 
-    /// <param name="location">The target.</param>
-    /// <param name="cluster">The new name; null to keep the old one.</param>
-    /// <param name="goal">Where the restore ends; null for the latest moment.</param>
-    /// <param name="choices">What happens to the journal.</param>
+    /// <param name="location">The backup target.</param>
+    /// <param name="cluster">The new cluster id; null to keep the old one.</param>
+    /// <param name="goal">Where the restore ends; null for the latest point in time.</param>
+    /// <param name="choices">For a journal: whether it starts paused, and later erases are repeated.</param>
     /// <param name="stop">Interrupts the restore.</param>
     public void FromTarget(
         string location, ClusterId? cluster, RestoreGoal? goal, RestoreChoices choices,
@@ -74,9 +74,9 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
         console.Error.WriteLine(BackupsVerbs.NextSteps(JournalAdvice.Tool));
     }
 
-    /// <param name="file">The backup.</param>
-    /// <param name="cluster">The new name; null to keep the old one.</param>
-    /// <param name="choices">What happens to the journal.</param>
+    /// <param name="file">The backup file.</param>
+    /// <param name="cluster">The new cluster id; null to keep the old one.</param>
+    /// <param name="choices">For a journal: whether it starts paused, and later erases are repeated.</param>
     public void FromFile(string file, ClusterId? cluster, RestoreChoices choices)
     {
         var full = Path.GetFullPath(file);
@@ -131,7 +131,8 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
     {
         if (IsPlain) return directory.FullPath;
 
-        // The application would refuse one of two names, or wait for a journal that the old leases remember.
+        // Both groups must have the same cluster id. Otherwise the application would reject one of them, or
+        // wait for a journal that the old leases remember.
         var place = directory.PlaceOf(isLeases, isOfApplication);
         if (cluster is not null && OtherFolderOf(place) is { } other && StoredIdentity.In(other) is { } kept
             && kept.Cluster != cluster)
@@ -139,7 +140,8 @@ internal sealed class GroupRestore(ServerDirectory directory, ServerId server, T
                 $"{other} has data of cluster {kept.Cluster}, and cannot serve beside a group of cluster "
                 + $"{cluster}. Nothing was changed. Move it away, too, or use an empty directory.");
 
-        // For its owner only, which a missing parent would not be.
+        // Create the parent with owner-only permissions, which it would not get if it were created
+        // implicitly.
         if (place != directory.FullPath) DirectoryHandle.Create(directory.FullPath);
         return place;
     }
