@@ -134,8 +134,8 @@ internal sealed class ReminderCommands(
         return null;
     }
 
-    // Adds up to a third of the back-off, so that reminders that failed together are not retried together.
-    // The golden ratio spreads consecutive serials evenly.
+    // Up to a third of the back-off, which a claim subtracts so that reminders that failed together are not
+    // retried together. The golden ratio spreads consecutive serials evenly.
     private static Int128 JitterOf(Int128 backoff, long serial) =>
         (backoff / 3 * unchecked((uint)serial * 0x9E3779B9)) >> 32;
 
