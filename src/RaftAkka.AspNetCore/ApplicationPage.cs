@@ -11,7 +11,7 @@ using RaftAkka.Tool.Live;
 namespace RaftAkka.AspNetCore;
 
 /// <summary>
-/// Answers the page's requests for data. It does not touch the application before the first.
+/// Serves the live page's data requests. It does not access the application until the first request.
 /// </summary>
 internal sealed class ApplicationPage
 {
@@ -43,7 +43,7 @@ internal sealed class ApplicationPage
     {
         if (!await RequireClusterAsync(context)) return;
 
-        // The web server would wait for an endless answer before it stops.
+        // Abort the endless event stream on shutdown, or the web server would wait for it to end.
         await using var abort = Stopping.Register(context.Abort);
         await _feeds.ViewAsync(feeds => LivePage.SendEventsAsync(context, feeds));
     }
@@ -78,7 +78,7 @@ internal sealed class ApplicationPage
             title, group.ClientSettings.Cluster, group.ClientSettings.Group.Value, group.Client.AskAsync);
     }
 
-    // The shared answer makes one call at a time.
+    // Needs no lock, because SharedAnswer makes one call at a time.
     private async Task<byte[]> ReadOverviewAsync()
     {
         _survey ??= new ApplicationSurvey(System, RaftCluster.Get(System).JournalGroup.Client);

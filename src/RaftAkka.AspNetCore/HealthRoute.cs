@@ -6,7 +6,9 @@ using RaftAkka.Tool.Live;
 
 namespace RaftAkka.AspNetCore;
 
-/// <summary>Answers with all health checks of this instance. Their reasons can quote users' data.</summary>
+/// <summary>
+/// Responds with the results of this instance's health checks. Their descriptions can contain users' data.
+/// </summary>
 internal static class HealthRoute
 {
     private static readonly Refusal NoChecks = new(

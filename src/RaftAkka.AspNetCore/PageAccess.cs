@@ -44,7 +44,7 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
     private static readonly string[] ProxyHeaders =
         ["Forwarded", "Via", "X-Real-IP", "X-Forwarded-", "X-Original-"];
 
-    /// <summary>Null if the page may answer the request.</summary>
+    /// <summary>Returns why the request is refused, or null if the page may serve it.</summary>
     public Refusal? Refuse(HttpContext context)
     {
         var connection = context.Connection;
@@ -59,9 +59,9 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
     }
 
     /// <summary>
-    /// The same check for the page's data. With the application's CORS policy, another web site could read
-    /// the data in an operator's browser. The page's own data requests have no <c>Origin</c>, unlike the
-    /// requests for its scripts, so a proxy that changes <c>Host</c> does no harm.
+    /// Like <c>Refuse</c>, but also refuses cross-origin requests. Otherwise the application's CORS policy
+    /// could let another web site read the data in an operator's browser. The page's own data requests have
+    /// no <c>Origin</c>, unlike its script requests, so they pass even if a proxy changes <c>Host</c>.
     /// </summary>
     public Refusal? RefuseData(HttpContext context) =>
         Refuse(context) ?? (HasForeignOrigin(context.Request) ? ForeignOrigin : null);
@@ -69,8 +69,8 @@ internal sealed class PageAccess(int? port, bool isDevelopment)
     private static bool HasForeignOrigin(HttpRequest request) => request.Headers.Origin.Any(
         origin => !$"{request.Scheme}://{request.Host}".Equals(origin, StringComparison.OrdinalIgnoreCase));
 
-    // ASP.NET Core runs an endpoint with IAuthorizeData only after its middleware has accepted the request.
-    // The default policy does not count, because that admits each customer who has signed in.
+    // ASP.NET Core runs an endpoint with IAuthorizeData only after the authorization middleware has accepted
+    // the request. The default policy does not count, because it admits any signed-in customer.
     private static bool HasPolicy(Endpoint? endpoint) =>
         endpoint is { Metadata: var metadata } && metadata.GetMetadata<IAllowAnonymous>() is null
         && metadata.GetMetadata<IAuthorizeData>() is not null

@@ -16,22 +16,22 @@ public static class RaftPageEndpoints
 
     /// <summary>
     /// Serves the live page: the problems of all instances, the Raft servers, and the state, events and
-    /// pending messages of each aggregate. The page only reads, and only works while somebody uses it.
-    /// Below its path, <c>health</c> has this instance's health checks with their reasons, as JSON.
+    /// pending messages of each aggregate. The page is read-only, and is idle while nobody uses it. The route
+    /// <c>health</c> below its path returns this instance's health checks and their reasons as JSON.
     /// </summary>
     /// <remarks>
-    /// The page shows your users' data. To give it a login, call <c>RequireAuthorization</c> on the result,
-    /// with a policy that only operators meet. That call without a policy does not count. Otherwise the page
-    /// serves only requests that arrive on loopback, have no header of a proxy, and whose <c>Host</c> is
-    /// <c>localhost</c> or a loopback address. Outside the environment Development, it then also needs a
-    /// <paramref name="port"/> that is not the web server's only one. It answers other requests with 403,
-    /// and with any policy also those that another web site sends.
+    /// The page shows your users' data. To require a login, call <c>RequireAuthorization</c> on the result,
+    /// with a policy that only operators meet; the default policy does not count. Without such a policy, the
+    /// page serves only requests that arrive on loopback, have no proxy headers, and whose <c>Host</c> is
+    /// <c>localhost</c> or a loopback address. Outside the Development environment, it then also needs a
+    /// <paramref name="port"/> that is not the web server's only port. Other requests get 403, and so do
+    /// requests from another web site, whatever the policy.
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="path">The page's path.</param>
     /// <param name="port">
-    /// The only local port that serves the page, while the others answer with 404; null for all ports. Let
-    /// the web server listen on it, and let no proxy send the public there.
+    /// The only local port that serves the page; other ports respond with 404. Null means all ports. The web
+    /// server must listen on this port, and no proxy may forward public traffic to it.
     /// </param>
     /// <returns>The builder of the page's endpoints.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The port is not from 1 to 65535.</exception>
@@ -49,7 +49,8 @@ public static class RaftPageEndpoints
 
         var page = new ApplicationPage(services);
 
-        // An output cache ignores Cache-Control, and would repeat an answer to callers that the page refuses.
+        // Disable output caching: it ignores Cache-Control, and would serve cached responses to callers that
+        // the page refuses.
         var group = endpoints.MapGroup(path).WithMetadata(new OutputCacheAttribute { NoStore = true });
         Map("/", access.RefuseData, SendIndexAsync);
         Map("/page/{file}", access.Refuse,
@@ -63,13 +64,15 @@ public static class RaftPageEndpoints
         void Map(string pattern, Func<HttpContext, Refusal?> refuse, RequestDelegate answer) =>
             group.MapMethods(pattern, Reading, context =>
             {
-                // A cache that precedes the routing has not seen the attribute.
+                // Output cache middleware that runs before routing does not see the attribute, so disable it
+                // here too.
                 context.Features.Get<IOutputCacheFeature>()?.Context.AllowCacheStorage = false;
                 return refuse(context) is { } refusal ? refusal.SendAsync(context) : answer(context);
             });
     }
 
-    // The page's links are relative, so its address must end with a slash. A proxy may have changed the rest.
+    // The page's links are relative, so its URL must end with a slash. The redirect is relative too, because
+    // a proxy may have rewritten the rest of the path.
     private static Task SendIndexAsync(HttpContext context)
     {
         var address = (context.Request.PathBase + context.Request.Path).ToUriComponent();

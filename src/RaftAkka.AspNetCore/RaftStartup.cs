@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftAkka.AspNetCore;
 
-/// <summary>Decides how an application ends if it cannot start.</summary>
+/// <summary>Controls how an application exits if it cannot start.</summary>
 public static class RaftStartup
 {
     /// <summary>
-    /// If a configuration error ends the start, the process writes one message to standard error and exits
-    /// with the status 2, as <c>raftakka node</c> does. It neither prints nor logs a stack trace.
+    /// If startup fails with a configuration error, the process writes one message to standard error and
+    /// exits with code 2, as <c>raftakka node</c> does. It neither prints nor logs a stack trace.
     /// </summary>
     /// <remarks>
     /// A configuration error is a setting that RaftAkka, Akka.NET or .NET's options refuse, or an address or

@@ -16,7 +16,9 @@ internal sealed class StartWatch : IHostedService
         return this;
     }
 
-    /// <summary>The message of a configuration error; null for another failure, or after the start.</summary>
+    /// <summary>
+    /// Returns the message of a configuration error; null for other failures, or once the host has started.
+    /// </summary>
     public string? Explain(Exception? failure) =>
         failure is null || _host is { ApplicationStarted.IsCancellationRequested: true }
             ? null

@@ -3,11 +3,13 @@ using RaftAkka.Tool.Live;
 namespace RaftAkka.AspNetCore;
 
 /// <summary>
-/// Observes the Raft groups from the first viewer until none has come for some time. Thread-safe.
+/// Observes the Raft groups while the page has viewers, and stops after an idle timeout. Thread-safe.
 /// </summary>
 internal sealed class ViewedFeeds(Func<List<LiveFeed>> create, TimeProvider clock)
 {
-    /// <summary>A browser lets a tab in the background poll only once a minute.</summary>
+    /// <summary>
+    /// Longer than a minute, because browsers let a background tab poll only once a minute.
+    /// </summary>
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
 
     private readonly Lock _lock = new();
