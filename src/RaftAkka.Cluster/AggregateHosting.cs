@@ -57,9 +57,9 @@ public static class AggregateHosting
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="headers">
-    /// Runs once for each command, in the async context of its caller. It gets the root provider, so it
-    /// reaches a request's scoped services through <c>IHttpContextAccessor</c>. The names and values may have
-    /// 1,024 bytes in UTF-8. If it throws, the command fails as <see cref="AggregateFailure.Faulted"/>.
+    /// Runs once for each command, in the caller's async context. It receives the root provider, so use
+    /// <c>IHttpContextAccessor</c> to reach a request's scoped services. The names and values are limited to
+    /// 1,024 bytes of UTF-8. If it throws, the command fails as <see cref="AggregateFailure.Faulted"/>.
     /// </param>
     /// <returns>The same services.</returns>
     public static IServiceCollection AddEventHeaders(
@@ -70,7 +70,8 @@ public static class AggregateHosting
         return services.AddSingleton(root => new HeaderSource(() => headers(root)));
     }
 
-    // After the application's own regions, because only the first one can make Akka's replicator durable.
+    // Call this after the application has started its own shard regions, because only the first region can
+    // make Akka's replicator durable.
     internal static AkkaConfigurationBuilder WithAggregates(this AkkaConfigurationBuilder builder) =>
         builder.AddStartup((system, _) =>
         {
@@ -82,8 +83,8 @@ public static class AggregateHosting
             catch (Exception) when (CoordinatedShutdown.Get(system).ShutdownReason is not null
                 || Inspection.IsRunning)
             {
-                // After a signal, the shutdown runs beside the start, which must not turn it into a crash.
-                // And a tool that only inspects the application may lack the settings of its services.
+                // Ignore the failure. After a signal, shutdown runs concurrently with startup, and must not
+                // end in a crash. A tool that only inspects the application may lack its services' settings.
             }
         });
 }

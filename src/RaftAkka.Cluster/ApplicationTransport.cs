@@ -41,7 +41,8 @@ internal static class ApplicationTransport
         if (SecretSettings.IsSet(section.Secret.Config)) AddSecret(builder, section, option);
         else if (option != true) return;
 
-        // The transport also refuses a setting that comes later, but Akka wraps that exception three times.
+        // Check early. The transport also rejects this setting if it is added later, but Akka wraps that
+        // exception three times.
         if (builder.Configuration.Value.GetBoolean(SslKey))
             throw new RaftConfigurationException("The option UseRaftTransport", [
                 $"{SslKey} is on, but RaftAkka's transport does not use Akka's TLS settings. To keep the "
@@ -54,8 +55,9 @@ internal static class ApplicationTransport
     }
 
     /// <summary>
-    /// An instance without servers has no peers. Its port would only serve the other users of its machine, so
-    /// it stays closed unless the application chooses one. Akka's transport cannot do that.
+    /// Keeps Akka.Remote's port closed on an instance without servers, unless the application chooses a port.
+    /// Such an instance has no peers, so only other users of the machine would connect. Akka's own transport
+    /// cannot leave its port closed.
     /// </summary>
     public static void CloseUnlessChosen(AkkaConfigurationBuilder builder, bool? option)
     {
@@ -80,7 +82,8 @@ internal static class ApplicationTransport
                 $"{SslKey} is on, but a secret brings its own TLS. Turn it off, or remove the secret.");
         SettingRules.Require("The secret", mistakes);
 
-        // The transport reads the top level. Akka would wrap its exceptions, so the check comes now.
+        // The transport reads the secret from the top level of the config. Validate it now, because Akka
+        // would wrap the transport's exceptions.
         builder.AddHocon(section.Secret.Config, HoconAddMode.Prepend);
         TlsSettings.From(builder.Configuration.Value);
     }

@@ -31,7 +31,7 @@ public sealed class RaftCluster : IExtension
 
     private readonly GroupNode _store;
 
-    // The stop may read it while the constructor still starts groups.
+    // Volatile, because shutdown may read it while the constructor is still starting groups.
     private volatile GroupNode[] _groups = [];
 
     internal RaftCluster(ExtendedActorSystem system)
@@ -72,7 +72,7 @@ public sealed class RaftCluster : IExtension
         _groups = [_store, journal];
         foreach (var server in Servers) runtime.Health.Require(server.Health);
 
-        // Only servers with a backup target tell their clocks.
+        // The clock check needs a backup target, because only servers that have one report their clocks.
         if (journal is { IsEmbedded: false, Server.Settings: { BackupTarget: not null } own })
             runtime.Health.Add(new ClockCheck(own.Server, journal.Client.AskAsync).FindProblemsAsync);
         var leases = StartLeases(system, plan);
@@ -94,8 +94,8 @@ public sealed class RaftCluster : IExtension
     public bool IsServer { get; }
 
     /// <summary>
-    /// The client of the leases' store, for its status, backups and members. Do not dispose it. <see
-    /// cref="RaftPersistence.GetClient"/> returns that of the journal.
+    /// The client of the lease store, for its status, backups and members. Do not dispose it.
+    /// <see cref="RaftPersistence.GetClient"/> returns the journal's client.
     /// </summary>
     public RaftClient StoreClient => _store.Client;
 
@@ -108,8 +108,8 @@ public sealed class RaftCluster : IExtension
     private IEnumerable<HostedGroup> Servers => _groups.Select(group => group.Server).OfType<HostedGroup>();
 
     /// <summary>
-    /// The defaults of all parts, which also start this extension. Make them the fallback of your own
-    /// settings before you create the actor system.
+    /// The default settings of all components, which also start this extension. Add them as a fallback to
+    /// your own configuration before you create the actor system.
     /// </summary>
     public static Config DefaultConfiguration() => Defaults
         .WithFallback(RaftFormation.DefaultConfiguration())
@@ -162,7 +162,7 @@ public sealed class RaftCluster : IExtension
         }
         catch (Exception e)
         {
-            // The caller may start again at once, before the failed actor system has terminated.
+            // Clean up now, because the caller may start again before the failed actor system has terminated.
             var cause = _store.Failure;
             proof?.Dispose();
             StopGroupsAsync().Wait(StopSteps.StopClusterGroups.Limit);
@@ -173,13 +173,14 @@ public sealed class RaftCluster : IExtension
 
     private Task StopGroupsAsync()
     {
-        // The release of the leases has given an election time. If neither server knows a leader even now, as
-        // in the last copy that stops, open calls would wait in vain.
+        // Releasing the leases has left time for an election. If neither server knows a leader even now, as
+        // on the last instance to stop, do not drain: open calls would wait in vain.
         var drains = _groups.Any(group => group.Server is not { View.Leader: null });
         return Task.WhenAll(_groups.Select(group => group.StopAsync(drains)));
     }
 
-    // Only this process can reach an embedded store, so the holders are dead, and nobody has to wait.
+    // Only this process can reach an embedded store, so all earlier lease holders are dead, and there is no
+    // need to wait for their leases to expire.
     private async Task RevokeLeasesAsync()
     {
         var store = new KeyValueClient(_store.Client);
@@ -189,7 +190,7 @@ public sealed class RaftCluster : IExtension
     }
 }
 
-/// <summary>Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftCluster.Get"/>.</summary>
+/// <summary>List it in <c>akka.extensions</c> instead of calling <see cref="RaftCluster.Get"/>.</summary>
 public sealed class RaftClusterProvider : ExtensionIdProvider<RaftCluster>
 {
     /// <inheritdoc/>

@@ -41,7 +41,8 @@ public static class RaftClusterHosting
     public static AkkaConfigurationBuilder WithRaftCluster(
         this AkkaConfigurationBuilder builder, string dataDirectory, string servers, string? address = null)
     {
-        // After a missing variable, a server would become a client, or each copy a cluster of its own.
+        // Reject empty arguments. Otherwise an unset variable would turn a server into a client, or each
+        // instance into a cluster of its own.
         if (string.IsNullOrWhiteSpace(dataDirectory))
             throw new ArgumentException(
                 "The data directory is missing. For a node that is always a client, call "
@@ -59,9 +60,10 @@ public static class RaftClusterHosting
 
     /// <summary>Gives a node the journal, the lease, reminders and its Akka cluster.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="configuration">The whole configuration, which tells the order of its sources.</param>
+    /// <param name="configuration">The root configuration, which provides the order of its sources.</param>
     /// <param name="sectionName">
-    /// The path of the section, such as <c>RaftCluster</c>. Its keys are those of the call with a section.
+    /// The path of the section, such as <c>RaftCluster</c>. It has the same keys as in the overload that
+    /// takes a section.
     /// </param>
     /// <param name="configure">Changes the options afterwards; null to leave them.</param>
     /// <returns>The same builder.</returns>
@@ -154,8 +156,8 @@ public static class RaftClusterHosting
 
         RaftNodeSettings?[] Foresee(IServiceProvider services, Config hocon, ConfigFiles files)
         {
-            // The builder does not tell the system's name. That is only the default of the cluster's name, on
-            // which neither the groups nor their directories depend.
+            // The builder does not expose the system's name, so use a placeholder. The name is only the
+            // default cluster name, which affects neither the groups nor their directories.
             var plan = new ClusterPlan(hocon, systemName: JournalDefaults.ClusterId, location, files);
             return [plan.PlanStore().Server?.Settings, plan.PlanJournal(Config.Empty).Server?.Settings];
         }

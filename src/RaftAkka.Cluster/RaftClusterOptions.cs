@@ -8,12 +8,13 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster;
 
 /// <summary>
-/// The options of <c>WithRaftCluster</c>. They take precedence over the section <c>akka.raft-cluster</c> of
-/// the application's HOCON, and that over <see cref="ConfigFile"/>.
+/// The options of <c>WithRaftCluster</c>. They override the section <c>akka.raft-cluster</c> of the
+/// application's HOCON, which in turn overrides <see cref="ConfigFile"/>.
 /// </summary>
 public sealed class RaftClusterOptions
 {
-    // After an empty variable, a server would become a client, or each copy a cluster of its own.
+    // Rejects empty values. Otherwise an empty variable would turn a server into a client, or each instance
+    // into a cluster of its own.
     private static readonly OptionTable<RaftClusterOptions> Table = new OptionTable<RaftClusterOptions>()
         .Text(
             "data-directory", o => o.DataDirectory, (o, x) => o.DataDirectory = x,
@@ -132,7 +133,7 @@ public sealed class RaftClusterOptions
         return new SectionCheck(section, _configured, root).RequireValidValues();
     }
 
-    // An empty variable must not turn TLS off, so its reader gets the value, and refuses it.
+    // Passes on even an empty value, so that validation rejects it: an empty variable must not turn TLS off.
     private static NamedValue? EvenIfEmpty(string key, string name, string? text) =>
         text is null ? null : new(key, name, HoconTree.FromText(text));
 }

@@ -29,8 +29,8 @@ public abstract class Aggregate
     internal abstract Type StateType { get; }
 
     /// <summary>
-    /// Increment it if a setting changes how <c>Apply</c> or an upcaster treats old events. A change of their
-    /// code triggers a replay automatically. Default 1.
+    /// Increment this if a configuration change alters how <c>Apply</c> or an upcaster treats old events.
+    /// Code changes trigger a replay automatically. Default 1.
     /// </summary>
     protected virtual int StateVersion => 1;
 
@@ -46,7 +46,7 @@ public abstract class Aggregate
 /// <summary>
 /// An event-sourced aggregate. Its constructor adds handlers, and each handler returns a decision, which the
 /// journal stores as one transaction. Each run of a handler gets a new object of the class, with services
-/// from a new scope, so only the state lasts.
+/// from a new scope, so only the state is kept between runs.
 /// </summary>
 /// <typeparam name="TState">An immutable type: no setters, arrays or mutable collections.</typeparam>
 public abstract class Aggregate<TState> : Aggregate
@@ -60,7 +60,9 @@ public abstract class Aggregate<TState> : Aggregate
 
     internal override Type StateType => typeof(TState);
 
-    /// <summary>The decision to change nothing. It also begins a chain that a loop builds.</summary>
+    /// <summary>
+    /// The decision to change nothing. Also use it as the start of a chain that you build in a loop.
+    /// </summary>
     protected Changes NoChanges => new(Handlers, last: null);
 
     internal override object Fold(object state, object stored)
@@ -87,7 +89,9 @@ public abstract class Aggregate<TState> : Aggregate
         where TCommand : ICommand<TAnswer> =>
         Add<TCommand>(InputKind.Command, (state, command, context) => handler(state, command, context).Last);
 
-    /// <summary>Adds the handler of a command, which awaits services. It runs at least once.</summary>
+    /// <summary>
+    /// Adds an asynchronous command handler, which may call services. It runs at least once.
+    /// </summary>
     protected void HandleAsync<TCommand, TAnswer>(
         Func<TState, TCommand, HandlerContext, Task<Decision<TAnswer>>> handler)
         where TCommand : ICommand<TAnswer> =>
@@ -106,7 +110,8 @@ public abstract class Aggregate<TState> : Aggregate
         Add<TCommand>(InputKind.Command, (state, command, context) => handler(state, command, context).Last);
 
     /// <summary>
-    /// Adds the handler of a command without an answer, which awaits services. It runs at least once.
+    /// Adds an asynchronous handler for a command without an answer. It may call services, and runs at least
+    /// once.
     /// </summary>
     protected void HandleAsync<TCommand>(Func<TState, TCommand, HandlerContext, Task<Decision>> handler)
         where TCommand : ICommand =>
@@ -123,7 +128,8 @@ public abstract class Aggregate<TState> : Aggregate
         Add<TMessage>(InputKind.Message, (state, message, context) => handler(state, message, context).Last);
 
     /// <summary>
-    /// Adds the handler of a message or a reminder, which awaits services. It runs at least once.
+    /// Adds an asynchronous handler for a message or a reminder. It may call services, and runs at least
+    /// once.
     /// </summary>
     protected void HandleMessageAsync<TMessage>(Func<TState, TMessage, HandlerContext, Task<Changes>> handler)
         where TMessage : notnull =>
@@ -139,7 +145,9 @@ public abstract class Aggregate<TState> : Aggregate
         where TQuery : IQuery<TAnswer> =>
         Add<TQuery>(InputKind.Query, (state, query, context) => Answer(handler(state, query, context)).Last);
 
-    /// <summary>Stores events, in their order. <see cref="Apply"/> gets them as they read back.</summary>
+    /// <summary>
+    /// Stores events in order. <see cref="Apply"/> gets them after a serialization round trip.
+    /// </summary>
     [Pure]
     protected Changes Store(params IEnumerable<object> events) => NoChanges.Store(events);
 
@@ -155,20 +163,22 @@ public abstract class Aggregate<TState> : Aggregate
     protected Changes Send(Recipient recipient, object message) => NoChanges.Send(recipient, message);
 
     /// <summary>
-    /// Sends this aggregate a message after a delay, in place of its reminder with that name. A negative
-    /// delay means now, but <see cref="Timeout.InfiniteTimeSpan"/> is refused.
+    /// Sends this aggregate a message after a delay, and replaces any reminder with the same name. A negative
+    /// delay means now, but <see cref="Timeout.InfiniteTimeSpan"/> is rejected.
     /// </summary>
     [Pure]
     protected Changes ScheduleReminder(string name, object message, TimeSpan delay) =>
         NoChanges.ScheduleReminder(name, message, delay);
 
-    /// <summary>Sends this aggregate a message at a time, in place of its reminder with that name.</summary>
+    /// <summary>
+    /// Sends this aggregate a message at the given time, and replaces any reminder with the same name.
+    /// </summary>
     [Pure]
     protected Changes ScheduleReminder(string name, object message, DateTimeOffset due) =>
         NoChanges.ScheduleReminder(name, message, due);
 
     /// <summary>
-    /// Removes this aggregate's reminder with a name, if there is one. It then has no effect.
+    /// Cancels this aggregate's reminder with the given name, if there is one, so that it never takes effect.
     /// </summary>
     [Pure]
     protected Changes CancelReminder(string name) => NoChanges.CancelReminder(name);
@@ -178,8 +188,8 @@ public abstract class Aggregate<TState> : Aggregate
     protected Decision<TAnswer> Answer<TAnswer>(TAnswer answer) => NoChanges.ThenAnswer(_ => answer);
 
     /// <summary>Declines a command. The caller gets an <see cref="AggregateCallException"/>.</summary>
-    /// <param name="code">For the caller's program, such as <c>too-low</c>.</param>
-    /// <param name="reason">For people. It becomes the exception's message.</param>
+    /// <param name="code">A machine-readable code, such as <c>too-low</c>.</param>
+    /// <param name="reason">A human-readable reason. It becomes the exception's message.</param>
     [Pure]
     protected Refusal Refuse(string code, string reason)
     {
@@ -201,8 +211,8 @@ public abstract class Aggregate<TState> : Aggregate
             IsAsync: true));
 
     /// <summary>
-    /// Events, messages and changes of reminders that count together. It is immutable: each method returns a
-    /// longer chain, and only the chain that the handler returns takes effect.
+    /// Events, messages and reminder changes that are stored atomically. It is immutable: each method returns
+    /// a longer chain, and only the chain that the handler returns takes effect.
     /// </summary>
     protected sealed class Changes : Decision
     {
@@ -211,7 +221,9 @@ public abstract class Aggregate<TState> : Aggregate
         internal Changes(Handlers handlers, Step? last)
             : base(last) => _handlers = handlers;
 
-        /// <summary>Stores events, in their order. <see cref="Apply"/> gets them as they read back.</summary>
+        /// <summary>
+        /// Stores events in order. <see cref="Apply"/> gets them after a serialization round trip.
+        /// </summary>
         [Pure]
         public Changes Store(params IEnumerable<object> events)
         {
@@ -252,8 +264,8 @@ public abstract class Aggregate<TState> : Aggregate
         }
 
         /// <summary>
-        /// Sends this aggregate a message after a delay, in place of its reminder with that name. A negative
-        /// delay means now, but <see cref="Timeout.InfiniteTimeSpan"/> is refused.
+        /// Sends this aggregate a message after a delay, and replaces any reminder with the same name. A
+        /// negative delay means now, but <see cref="Timeout.InfiniteTimeSpan"/> is rejected.
         /// </summary>
         [Pure]
         public Changes ScheduleReminder(string name, object message, TimeSpan delay)
@@ -264,14 +276,15 @@ public abstract class Aggregate<TState> : Aggregate
         }
 
         /// <summary>
-        /// Sends this aggregate a message at a time, in place of its reminder with that name.
+        /// Sends this aggregate a message at the given time, and replaces any reminder with the same name.
         /// </summary>
         [Pure]
         public Changes ScheduleReminder(string name, object message, DateTimeOffset due) =>
             With(new ReminderStep(message, self => ReminderChange.Schedule(self, name, message, due)));
 
         /// <summary>
-        /// Removes this aggregate's reminder with a name, if there is one. It then has no effect.
+        /// Cancels this aggregate's reminder with the given name, if there is one, so that it never takes
+        /// effect.
         /// </summary>
         [Pure]
         public Changes CancelReminder(string name) =>
@@ -288,7 +301,9 @@ public abstract class Aggregate<TState> : Aggregate
             return With(new HeadersStep(headers));
         }
 
-        /// <summary>Ends the chain with an answer. The caller gets it once all is stored.</summary>
+        /// <summary>
+        /// Ends the chain with an answer, which the caller gets once the decision is stored.
+        /// </summary>
         /// <param name="answer">Computes the answer from the state after the events.</param>
         [Pure]
         public Decision<TAnswer> ThenAnswer<TAnswer>(Func<TState, TAnswer> answer)
@@ -297,8 +312,8 @@ public abstract class Aggregate<TState> : Aggregate
             return new(_handlers.Track(new AnswerStep((state, _) => answer((TState)state)), Last));
         }
 
-        /// <summary>Ends the chain with an answer that has the new version, as for an ETag.</summary>
-        /// <param name="answer">Computes it from the state and the version after the events.</param>
+        /// <summary>Ends the chain with an answer that uses the new version, e.g. for an ETag.</summary>
+        /// <param name="answer">Computes the answer from the state and version after the events.</param>
         [Pure]
         [OverloadResolutionPriority(-1)]   // A released call with a method group must keep its overload.
         public Decision<TAnswer> ThenAnswer<TAnswer>(Func<TState, long, TAnswer> answer)

@@ -1,6 +1,6 @@
 namespace RaftAkka.Cluster.Aggregates;
 
-/// <summary>Why a call to an aggregate has no answer.</summary>
+/// <summary>Why a call to an aggregate did not return an answer.</summary>
 public enum AggregateFailure
 {
     /// <summary>The command may have taken effect, or may still do so. Retry it with the same key.</summary>
@@ -11,7 +11,9 @@ public enum AggregateFailure
     /// </summary>
     Refused = 1,
 
-    /// <summary>Another command, user or tenant has used the key. This call has stored nothing.</summary>
+    /// <summary>
+    /// The idempotency key was used by another command, user or tenant. This call has stored nothing.
+    /// </summary>
     KeyReused = 2,
 
     /// <summary>A command with this key has succeeded, but its answer has expired or is unreadable.</summary>
@@ -23,7 +25,9 @@ public enum AggregateFailure
     /// <summary>The aggregate's code or data has failed. This call has stored nothing.</summary>
     Faulted = 5,
 
-    /// <summary>Too many requests wait. This call has stored nothing; retry it after a pause.</summary>
+    /// <summary>
+    /// Too many requests are waiting. This call has stored nothing; retry it after a pause.
+    /// </summary>
     Overloaded = 6,
 
     /// <summary>The aggregate cannot serve now. This call has stored nothing, and may be retried.</summary>
@@ -33,36 +37,39 @@ public enum AggregateFailure
     EventsDeleted = 8,
 
     /// <summary>
-    /// A read of the history, or a query at a version, asks for a version that an erase or a restore has
-    /// removed, or was interrupted by an erase or a restore.
+    /// A history read or a query at a version asked for a version that an erase or a restore has removed, or
+    /// was interrupted by an erase or a restore.
     /// </summary>
     HistoryReplaced = 9,
 }
 
-/// <summary>A command or a query to an aggregate has no answer.</summary>
+/// <summary>Thrown when a command or a query to an aggregate does not return an answer.</summary>
 public sealed class AggregateCallException : Exception
 {
-    /// <summary>Makes a refusal, with the arguments of <c>Refuse</c>. The reason is its message.</summary>
+    /// <summary>
+    /// Creates the exception for a refusal, from the arguments of <c>Refuse</c>. The reason becomes its
+    /// message.
+    /// </summary>
     public AggregateCallException(string code, string reason)
         : this(AggregateFailure.Refused, reason) => Code = code;
 
-    /// <summary>Makes any other failure.</summary>
+    /// <summary>Creates the exception for a failure other than a refusal.</summary>
     public AggregateCallException(AggregateFailure failure, string message)
         : base(message) => Failure = failure;
 
     internal AggregateCallException(AggregateFailure failure, string message, Exception cause)
         : base(message, cause) => Failure = failure;
 
-    /// <summary>What became of the call.</summary>
+    /// <summary>How the call failed.</summary>
     public AggregateFailure Failure { get; }
 
     /// <summary>The code that the handler has given to <c>Refuse</c>; null for other failures.</summary>
     public string? Code { get; }
 
     /// <summary>
-    /// Whether the same call, with the same key, may succeed later: after an overload or an outage, or if
-    /// only the other release of a rollout cannot read the call, or has no handler for it. If it is true, the
-    /// caller has made no mistake, even with <see cref="AggregateFailure.Invalid"/>.
+    /// Whether the same call, with the same key, may succeed later. That is so after an overload or an
+    /// outage, and during a rolling deploy if only the other release cannot deserialize or handle the call.
+    /// If true, the caller has made no mistake, even with <see cref="AggregateFailure.Invalid"/>.
     /// </summary>
     public bool IsTransient
     {

@@ -4,8 +4,8 @@ namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>One event in the history of an aggregate.</summary>
 /// <param name="Version">
-/// The event's number. Numbers rise, and skip after an erase or a restore. The events that an event adapter
-/// makes of one stored event share it, and the number of an event that an upcaster drops is missing.
+/// The event's sequence number. Numbers increase, with gaps after an erase or a restore, and where an
+/// upcaster drops an event. If an event adapter splits a stored event, all parts have the same number.
 /// </param>
 /// <param name="Timestamp">
 /// When it was stored, in UTC, by the clock of the aggregate's instance. So a later event can have an earlier

@@ -24,8 +24,8 @@ public sealed class AggregateOptions
     public int Shards { get; set; } = 30;
 
     /// <summary>
-    /// How long a call waits and retries, up to 10 minutes. The default of 30 s outlasts the crash of an
-    /// instance, and a disturbed move of a shard.
+    /// How long a call waits and retries, up to 10 minutes. The default of 30 s is long enough to survive an
+    /// instance crash or a disrupted shard move.
     /// </summary>
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
 

@@ -35,7 +35,9 @@ public sealed class AggregateTest<TState>
         State = (TState)aggregate.InitialState;
     }
 
-    /// <summary>The time that handlers get. It begins at 1 January 2030, and only you move it.</summary>
+    /// <summary>
+    /// The time that handlers get. It starts at 1 January 2030, and does not advance by itself.
+    /// </summary>
     public DateTimeOffset Now { get; set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>
@@ -44,8 +46,8 @@ public sealed class AggregateTest<TState>
     public long Version { get; set; }
 
     /// <summary>
-    /// The headers of all further commands and delivered messages. A fired reminder has those with which it
-    /// was scheduled, and a query has none.
+    /// The headers of all later commands and delivered messages. A fired reminder keeps the headers that it
+    /// was scheduled with, and a query has no headers.
     /// </summary>
     public EventHeaders Headers
     {
@@ -62,7 +64,9 @@ public sealed class AggregateTest<TState>
     /// <summary>The events of the last command or message.</summary>
     public IReadOnlyList<object> Events { get; private set; } = [];
 
-    /// <summary>What the last command or message has sent, each with the id of its recipient.</summary>
+    /// <summary>
+    /// The messages sent while handling the last command or message, with their recipients' ids.
+    /// </summary>
     public IReadOnlyList<(string To, object Message)> Messages { get; private set; } = [];
 
     /// <summary>The headers of the last decision's events, messages and reminders.</summary>
@@ -125,7 +129,9 @@ public sealed class AggregateTest<TState>
         return DecideAsync(InputKind.Message, message, sender: senderId);
     }
 
-    /// <summary>Delivers a pending reminder. If it is not due yet, <see cref="Now"/> moves there.</summary>
+    /// <summary>
+    /// Delivers a pending reminder. If it is not due yet, <see cref="Now"/> advances to its due time.
+    /// </summary>
     /// <exception cref="KeyNotFoundException">No reminder with that name is pending.</exception>
     public Task FireReminderAsync(string name)
     {
@@ -152,7 +158,7 @@ public sealed class AggregateTest<TState>
     private TState After(IEnumerable<object> events) =>
         (TState)events.Aggregate((object)State, _create().Fold);
 
-    // As in production, a run after an exception gets the same key again.
+    // As in production, a handler that runs again after an exception gets the same idempotency key.
     private ValueTask<List<Step>> RunAsync(
         InputKind kind, object input, EventHeaders headers, string? sender = null)
     {

@@ -11,7 +11,7 @@ namespace RaftAkka.Cluster.Aggregates;
 /// <summary>An object of the user's class, with the scope of its services if it has any.</summary>
 internal readonly record struct ScopedAggregate(Aggregate Aggregate, AsyncServiceScope? Scope)
 {
-    // A scope only disposes what it has created itself.
+    // Dispose the aggregate explicitly, because a scope disposes only the objects that it created.
     public async ValueTask DisposeAsync()
     {
         try
@@ -29,7 +29,9 @@ internal readonly record struct ScopedAggregate(Aggregate Aggregate, AsyncServic
 /// <summary>One class of aggregates, as the application has added it. Thread-safe.</summary>
 internal sealed class AggregateType
 {
-    /// <summary>With the longest prefix, the key of a message still fits when all is escaped.</summary>
+    /// <summary>
+    /// Small enough that a message's key fits even with the longest prefix and every character escaped.
+    /// </summary>
     public const int IdBytesMax = 256;
 
     public const int NameBytesMax = 64;
@@ -73,17 +75,22 @@ internal sealed class AggregateType
 
     public Type State { get; }
 
-    /// <summary>An initial state for checks. No id gets it, because ids must share no object.</summary>
+    /// <summary>
+    /// An initial state, used only for checks. It is never given to an id, because ids must not share
+    /// objects.
+    /// </summary>
     public object SampleState { get; }
 
     public SnapshotLabel Label { get; }
 
     public ErasedIdMessages MessagesAfterErase { get; }
 
-    /// <summary>Whether even a handler that awaits nothing may call a service.</summary>
+    /// <summary>
+    /// Whether the constructor injects services, which even a synchronous handler may then call.
+    /// </summary>
     public bool HasServices { get; }
 
-    /// <summary>Has an entry for each handler.</summary>
+    /// <summary>Whether each handler is asynchronous. Every handler has an entry.</summary>
     public FrozenDictionary<(InputKind Kind, Type Input), bool> IsAsyncByInput { get; }
 
     public AggregateNaming Naming { get; }
@@ -109,7 +116,7 @@ internal sealed class AggregateType
 
     public Recipient RecipientOf(string id) => Recipient.Entity(Options.Region, id);
 
-    /// <summary>Names one aggregate in a message, as <c>wallet "ann"</c>.</summary>
+    /// <summary>Describes one aggregate for message text, as in <c>wallet "ann"</c>.</summary>
     public string Describe(string id) => $"{Name} \"{MessageText.Line(id)}\"";
 
     public bool IsAsync(InputKind kind, Type? input) =>
@@ -122,7 +129,7 @@ internal sealed class AggregateType
             throw new ArgumentException(Handlers.DescribeMissing(Class, kind, input));
     }
 
-    /// <summary>An object for the checks at the start. Its services are disposed.</summary>
+    /// <summary>Creates an object for the startup checks. Its services are already disposed.</summary>
     public Aggregate Sample()
     {
         var sample = CreateAsync().AsTask().GetAwaiter().GetResult();

@@ -7,7 +7,7 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>Where and when a handler has decided.</summary>
-/// <param name="Self">The name under which its aggregate gets messages.</param>
+/// <param name="Self">The recipient name of the handler's aggregate.</param>
 /// <param name="PersistenceId">The aggregate's persistence id.</param>
 /// <param name="Revision">The number that the decision would have.</param>
 /// <param name="Now">The current time as the handler saw it.</param>
@@ -93,8 +93,8 @@ internal sealed class DecisionPlan
             : throw new ArgumentException(
                 $"The refusal has {bytes} bytes; the limit is {AnswerBytesMax}. Shorten its reason.");
 
-    // A write carries the headers once, but each server stores a copy for every event and message in one
-    // step.
+    // A write carries the headers only once, but each server copies them to every event and message in a
+    // single step, so the total size is limited.
     private static void RequireFewCopies(int headerBytes, long copies)
     {
         if (copies * headerBytes > JournalLimits.HeaderCopiesBytesMax)

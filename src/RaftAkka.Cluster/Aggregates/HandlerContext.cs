@@ -2,7 +2,7 @@ using RaftAkka.Persistence.Headers;
 
 namespace RaftAkka.Cluster.Aggregates;
 
-/// <summary>What a <see cref="HandlerContext"/> only computes if its handler asks.</summary>
+/// <summary>The values that a <see cref="HandlerContext"/> computes only on demand.</summary>
 internal interface IHandlerInput
 {
     string MakeKey();
@@ -21,7 +21,7 @@ public sealed class HandlerContext
         string id, long version, DateTimeOffset now, IHandlerInput input, CancellationToken token) =>
         (Id, Version, Now, _input, CancellationToken) = (id, version, now, input, token);
 
-    /// <summary>The aggregate's id, as its callers name it.</summary>
+    /// <summary>The aggregate's id, as its callers pass it.</summary>
     public string Id { get; }
 
     /// <summary>
@@ -57,8 +57,8 @@ public sealed class HandlerContext
     public DateTimeOffset Now { get; }
 
     /// <summary>
-    /// How often the handler of this message or reminder has failed, plus 1. The journal keeps that number
-    /// until an operator retries the message. It is always 1 for a command and a query.
+    /// The number of times that the handler of this message or reminder has failed, plus 1. The journal keeps
+    /// the count until an operator retries the message. It is always 1 for a command or a query.
     /// </summary>
     public int Attempt { get; internal init; } = 1;
 

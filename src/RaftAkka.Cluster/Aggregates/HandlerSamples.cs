@@ -18,7 +18,7 @@ internal static class HandlerSamples
     {
         if (aggregate.IsAbstract || aggregate.GetConstructors() is not [var constructor]) return null;
 
-        // Such a parameter is a setting, and may choose the handlers.
+        // A value-type or optional parameter is a setting, which may determine which handlers are added.
         if (constructor.GetParameters().Any(one => one.ParameterType.IsValueType || one.HasDefaultValue))
             return null;
 

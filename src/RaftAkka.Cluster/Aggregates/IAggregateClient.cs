@@ -12,8 +12,8 @@ public interface IAggregateClient<TAggregate>
     /// <param name="id">The aggregate's id, with 1 to 256 bytes in UTF-8.</param>
     /// <param name="command">The command.</param>
     /// <param name="idempotencyKey">
-    /// With 1 to 128 bytes in UTF-8. A later call with this id and key gets the same outcome. With null, each
-    /// call counts as a new command.
+    /// 1 to 128 bytes of UTF-8. A later call with the same id and key gets the same outcome. If it is null,
+    /// each call counts as a new command.
     /// </param>
     /// <param name="cancellationToken">Ends the wait. The command may still take effect.</param>
     /// <exception cref="AggregateCallException">The command is refused, or has failed.</exception>
@@ -26,7 +26,7 @@ public interface IAggregateClient<TAggregate>
         string id, ICommand command, string? idempotencyKey = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Answers from a state that has all events which were stored before the call.</summary>
+    /// <summary>Runs a query on a state that includes all events stored before the call.</summary>
     /// <exception cref="AggregateCallException">The query has failed. It is safe to repeat.</exception>
     Task<TAnswer> QueryAsync<TAnswer>(
         string id, IQuery<TAnswer> query, CancellationToken cancellationToken = default);
@@ -46,7 +46,9 @@ public interface IAggregateClient<TAggregate>
     /// them. An id without events has an empty history.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="afterVersion">The number of the last event to leave out, up to the id's version.</param>
+    /// <param name="afterVersion">
+    /// Only events after this version are read. It must not exceed the aggregate's current version.
+    /// </param>
     /// <param name="cancellationToken">Ends the read.</param>
     /// <exception cref="AggregateCallException">The enumeration throws it if the read fails.</exception>
     IAsyncEnumerable<AggregateEvent> ReadEventsAsync(
@@ -72,7 +74,8 @@ public interface IAggregateClient<TAggregate>
         throw MissingMember.Of(this);
 
     /// <summary>
-    /// Removes an aggregate's events, snapshots, keys, answers and reminders. It then has its initial state.
+    /// Removes an aggregate's events, snapshots, idempotency keys, answers and reminders. The aggregate
+    /// returns to its initial state.
     /// </summary>
     /// <remarks>
     /// The messages that it has sent still arrive. While a message to it is pending, the erase waits for up
@@ -85,8 +88,8 @@ public interface IAggregateClient<TAggregate>
     Task EraseAsync(string id, CancellationToken cancellationToken = default);
 }
 
-// The members since 0.8.0 have bodies, so that the implementations of earlier programs still load. This is
-// no private member of the interface, which a mocking library could try to implement.
+// Members added since 0.8.0 have default implementations, so that older implementations of the interface
+// still load. This helper is outside the interface, because a mocking library could try to implement it.
 file static class MissingMember
 {
     public static NotSupportedException Of(object client, [CallerMemberName] string method = "") =>

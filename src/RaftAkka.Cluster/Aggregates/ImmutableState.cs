@@ -10,14 +10,14 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Cluster.Aggregates;
 
 /// <summary>
-/// Refuses a state that a handler could change, judged by its declared types. Queries and snapshots read the
-/// state beside handlers, and a decision that is not stored must leave no trace in it.
+/// Rejects a state whose declared types would let a handler mutate it. Queries and snapshots read the state
+/// concurrently with handlers, and a decision that is not stored must not change it.
 /// </summary>
 internal sealed class ImmutableState(Assembly[] own)
 {
     private const int DepthMax = 100;
 
-    // The first two only occur as bases.
+    // object and ValueType are listed only because they occur as base types.
     private static readonly Type[] ReadOnlyOfDotNet =
     [
         typeof(object), typeof(ValueType), typeof(string), typeof(Uri), typeof(Version), typeof(IPAddress),
@@ -74,7 +74,7 @@ internal sealed class ImmutableState(Assembly[] own)
             .FirstOrDefault(fault => fault is not null);
     }
 
-    // The fields of a struct change only in a copy.
+    // Writable fields are allowed in a struct, because a write changes only a copy.
     private string? FindOwnFault(Type type, string path)
     {
         var (members, ignored) = (MembersOf(type).ToList(), StoredNames.Ignored(type));

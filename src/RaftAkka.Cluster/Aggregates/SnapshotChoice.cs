@@ -10,8 +10,8 @@ public enum SnapshotChoice
     Fail,
 
     /// <summary>
-    /// The snapshot replaces the events before it, also after a change of <c>Apply</c>. All later versions of
-    /// the state must be able to read it.
+    /// The snapshot replaces the events before it, even after a change to <c>Apply</c>. All later versions of
+    /// the state type must be able to deserialize it.
     /// </summary>
     KeepSnapshot,
 

@@ -14,9 +14,9 @@ public static class TestRegion
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Starts an actor that gives messages and reminders to the entities of a shard type. As a region does,
-    /// it starts an entity for its first message, and again after it has stopped or passivated. An erase
-    /// reaches its entities, too.
+    /// Starts an actor that delivers messages and reminders to the entities of a shard type. Like a real
+    /// region, it starts an entity on its first message, and again after it has stopped or passivated. An
+    /// erase also reaches its entities.
     /// </summary>
     /// <param name="system">The actor system of the test.</param>
     /// <param name="typeName">The name of the shard type.</param>
@@ -47,7 +47,8 @@ public static class TestRegion
 
     private sealed record StopEntity(string Id);
 
-    // RaftAkka knows an entity by its path, so these have Akka's paths: /system/sharding/TYPE/SHARD/ID.
+    // RaftAkka identifies an entity by its path, so test entities use Akka's paths:
+    // /system/sharding/TYPE/SHARD/ID.
     private sealed record Guardian(IActorRef Actor) : IExtension;
 
     private sealed class GuardianProvider : ExtensionIdProvider<Guardian>
@@ -131,7 +132,8 @@ public static class TestRegion
             else entity.Tell(message, sender);
         }
 
-        // With Akka's mailbox, a passivation would overtake a write and the commands that wait for it.
+        // Persistent entities get a special mailbox. With Akka's default, a passivation would overtake a
+        // pending write and the commands that wait for it.
         private Props PropsOf(string id)
         {
             var props = create(id);

@@ -3,7 +3,9 @@ using Akka.Cluster;
 
 namespace RaftAkka.Cluster.Erasing;
 
-/// <summary>Asks a system actor on every other reachable node. Strings need no serializer of ours.</summary>
+/// <summary>
+/// Asks a system actor on every other reachable node. It uses strings, which need no custom serializer.
+/// </summary>
 internal static class OtherNodes
 {
     /// <returns>The answer of each node; null if it lacks the actor, or does not answer in time.</returns>

@@ -6,9 +6,9 @@ using RaftAkka.KeyValue.Data;
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// The keys of the discovery in the store, as one actor system writes and reads them. A restored or copied
-/// store also has the keys of the original's nodes. So a reader first writes a question, and trusts only the
-/// keys that their nodes have written since.
+/// Writes and reads one actor system's service discovery keys in the store. A restored or copied store also
+/// contains the keys of the original cluster's nodes. So a reader first writes a "question" key, which makes
+/// live nodes rewrite their keys, and trusts only the keys written after it.
 /// </summary>
 internal sealed class Announcements(LeaseStore store)
 {
@@ -42,7 +42,7 @@ internal sealed class Announcements(LeaseStore store)
             }
             catch (RaftClientException)
             {
-                // The key stays for as long as the lease does.
+                // Ignore the failure: the announcement stays for as long as its lease does.
             }
 
             await Task.Delay(AnswerInterval).ConfigureAwait(false);
@@ -61,7 +61,8 @@ internal sealed class Announcements(LeaseStore store)
             var all = await ReadAsync(service, timeout).ConfigureAwait(false);
             var silent = all.Where(one => one.Revision < question.Revision).ToList();
 
-            // Without a live node, a list could make Cluster Bootstrap begin a second cluster.
+            // Wait for silent nodes, because a list that omits a live node could make Cluster Bootstrap form
+            // a second cluster.
             if (silent.Count == 0 || waited > 4 * AnswerInterval)
                 return all.Except(silent).Select(one => one.Address);
             if (store.Time.GetElapsedTime(started) + ReadInterval >= timeout)
@@ -88,7 +89,7 @@ internal sealed class Announcements(LeaseStore store)
         }
         catch (NotPermittedException)
         {
-            // A node that may only read cannot ask, and takes all announcements for answers.
+            // A read-only node cannot write the question, so it trusts all announcements.
             return new Question(Revision: 0, store.Time.GetTimestamp());
         }
     }

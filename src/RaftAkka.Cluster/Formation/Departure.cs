@@ -9,15 +9,16 @@ using RaftAkka.KeyValue.Data;
 namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
-/// Orders the nodes that stop at the same time. Each has a key from the start of its shutdown until it
-/// releases its leases. This only saves time, so every wait is short, and ends at the first failure.
+/// Orders the shutdown of nodes that stop at the same time. Each node has a key in the store from the start
+/// of its shutdown until it releases its leases. The ordering only saves time, so every wait is short, and
+/// ends at the first failure.
 /// </summary>
 internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToLive)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    // Within the 10 s of the phase in which the oldest node waits.
+    // Must fit in the 10 s timeout of the shutdown phase in which the oldest node waits.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(6);
 
     private readonly string _folder = $"{store.Prefix}#stopping/{self.System}/";
@@ -33,7 +34,7 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
         runtime.OnStop(StopSteps.AwaitOlderNodes, () => ExitWait.AwaitSeenAsync(cluster, store.Time));
     }
 
-    /// <summary>Ends when no other node that stops needs this node's Raft servers any more.</summary>
+    /// <summary>Completes when no other stopping node needs this node's Raft servers any more.</summary>
     public Task WaitForOthersAsync() => WaitWhileAsync(stopping => stopping.Count > 0);
 
     public async Task AnnounceAsync()
@@ -52,12 +53,14 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
         }
     }
 
-    // The oldest node would offer its singletons for 10 s to a successor that has gone meanwhile.
+    // The oldest node leaves last. Otherwise it would spend 10 s offering its singletons to a successor that
+    // has already gone.
     private async Task LetYoungerOnesLeaveAsync(Akka.Cluster.Cluster cluster)
     {
         if (!_isAnnounced || !OthersIn(cluster).All(cluster.SelfMember.IsOlderThan)) return;
 
-        // One command does not stop all processes in the same instant.
+        // Give the others time to announce, because one command does not stop all processes at the same
+        // instant.
         await Task.Delay(Interval).ConfigureAwait(false);
         await WaitWhileAsync(stopping => OthersIn(cluster).Any(node => stopping.Contains($"{node.Address}")))
             .ConfigureAwait(false);

@@ -4,15 +4,19 @@ namespace RaftAkka.Cluster.Formation;
 
 /// <summary>Keeps a leaving node in the cluster until the older members have seen that it exits.</summary>
 /// <remarks>
-/// In a cluster of up to eight, each write of a shard coordinator needs the answers of all members. Akka
-/// leaves out those that the coordinator knows to be exiting when the write begins. But a member stops to
-/// answer as soon as it knows that itself. A shorter timeout would fail every write on a slow link.
+/// In a cluster of up to eight, each write of a shard coordinator needs replies from all members. Akka
+/// excludes members that the coordinator knows to be exiting when the write begins. But a member stops
+/// replying as soon as it knows that it is exiting. A shorter write timeout would instead fail every write on
+/// a slow link.
 /// </remarks>
 internal static class ExitWait
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A member confirms the gossip before its replicator reads it, so a write can follow.</summary>
+    /// <summary>
+    /// An extra wait, because a member acknowledges the gossip before its replicator reads it, and a write
+    /// can begin in between.
+    /// </summary>
     public static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(200);
 
     public static Task AwaitSeenAsync(Akka.Cluster.Cluster cluster, TimeProvider time) => AwaitSeenAsync(
@@ -27,7 +31,8 @@ internal static class ExitWait
         await Task.Delay(Margin, time).ConfigureAwait(false);
     }
 
-    // A coordinator runs on the oldest member of its role. A younger one takes over after seeing the exit.
+    // Only older members matter: a coordinator runs on the oldest member of its role, and a younger member
+    // takes over only after it has seen the exit.
     private static bool IsUnseen(UniqueAddress address, ClusterEvent.CurrentClusterState state) =>
         state.Members.FirstOrDefault(member => member.UniqueAddress == address)
             is { Status: not MemberStatus.Down } self

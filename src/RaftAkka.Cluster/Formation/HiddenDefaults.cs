@@ -9,8 +9,8 @@ namespace RaftAkka.Cluster.Formation;
 /// a lease off. A value that the application has set is not reported.
 /// </summary>
 /// <remarks>
-/// The cure is the single setting. Another order of the files would also change where sharding looks for its
-/// remembered entities.
+/// The error advises setting the single value. Reordering the files would also change where sharding looks
+/// for its remembered entities.
 /// </remarks>
 internal static class HiddenDefaults
 {

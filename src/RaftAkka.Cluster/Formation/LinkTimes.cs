@@ -16,13 +16,15 @@ internal static class LinkTimes
     private const string Detector = "akka.remote.transport-failure-detector";
     private const string Marker = "akka.remote.has-raft-defaults";
 
-    // The rest of stable-after is for the steps of the members, and an election in the store.
+    // The share of stable-after that passes before an eviction. The rest is left for the members' steps, and
+    // for an election in the store.
     private const double EvictionShare = 0.7;
 
-    // Two steps of a member, its write, and Akka's gossip.
+    // The time that an eviction takes: two steps of a member, its write, and Akka's gossip.
     private static readonly TimeSpan EvictionTime = TimeSpan.FromSeconds(4);
 
-    // A system with Akka's defaults, such as a ClusterClient, sends a heartbeat every 4 s.
+    // The minimum heartbeat pause, because a system with Akka's defaults, such as a ClusterClient, sends a
+    // heartbeat only every 4 s.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a link may be broken once a member has noticed that.</summary>
@@ -35,23 +37,24 @@ internal static class LinkTimes
             { DowningStrategy: SplitBrainResolverSettings.KeepMajorityName, KeepMajorityRole: null } resolver)
             return null;
 
-        // A long lease gets its time to expire, too, as far as the resolver leaves that.
+        // Also wait for a long lease to expire, as far as the resolver's stable-after leaves time for it.
         var stableAfter = resolver.DowningStableAfter;
         var expiry = Math.Min(LeaseOf(config).Ticks, (stableAfter - EvictionTime).Ticks);
         return TimeSpan.FromTicks(Math.Max((stableAfter * EvictionShare).Ticks, expiry));
     }
 
     /// <summary>
-    /// Puts our defaults of Akka.Remote above Akka's, and below all of the application's settings. In
-    /// <c>reference.conf</c>, they would hide those that an application appends later.
+    /// Adds RaftAkka's Akka.Remote defaults, which override Akka's but none of the application's settings. In
+    /// <c>reference.conf</c>, they would override settings that the application appends later.
     /// </summary>
     public static void AddRemotingDefaults(Akka.Actor.Settings settings, Type? provider)
     {
-        // New settings make Akka create its serializers again, which leads back here.
+        // Guards against recursion: new settings make Akka recreate its serializers, which calls this again.
         var config = settings.Config;
         if (config.HasPath(Marker)) return;
 
-        // Akka waits for the sum of interval and pause, so an application's short pause may rely on the 4 s.
+        // Keep Akka's 4 s heartbeat interval if the application has set a short pause. Akka waits for the sum
+        // of both, so that pause may rely on the interval.
         var keepsInterval = config.GetTimeSpan($"{Detector}.acceptable-heartbeat-pause") < PauseMin;
         settings.InjectTopLevelFallback($"""
             {Marker} = on
@@ -71,7 +74,7 @@ internal static class LinkTimes
     private static TimeSpan LeaseOf(Config config) =>
         config.GetTimeSpan($"{RaftLease.ConfigPath}.heartbeat-timeout");
 
-    // Closing a connection loses its messages, so it stays for as long as its peer may keep the lease.
+    // Closing a connection loses its messages, so keep it open for as long as the peer may hold its lease.
     private static TimeSpan PauseOf(Config config, Type? provider)
     {
         var pause = LeaseOf(config);

@@ -16,7 +16,7 @@ internal sealed class Membership(
     private const string RemoveOwnJoin =
         "Remove your own Join, JoinSeedNodes or Cluster Bootstrap: RaftAkka forms the cluster.";
 
-    // The nodes that a read has shown in the roster. Only their membership is known to have existed.
+    // The nodes that this node has seen in the roster. Only these are known to have had a membership.
     private readonly HashSet<string> _registered = [];
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _markedDead = [];
@@ -25,8 +25,8 @@ internal sealed class Membership(
     private bool _hasFounded;
     private bool _hasOwnJoin;
 
-    // The lease during which the roster has shown this node as a member. The store keeps the node's keys
-    // for longer than the node holds it, so until then no other Akka cluster can form.
+    // The lease under which the roster has listed this node as a member. The store keeps the node's keys for
+    // longer than the node holds the lease, so while it is held, no other Akka cluster can form.
     private volatile KeptLease? _confirmed;
     private volatile string? _ending;
     private volatile RosterView? _lastView;
@@ -54,7 +54,7 @@ internal sealed class Membership(
     /// <summary>Whether this node will never write again. A lapsed lease may return. Thread-safe.</summary>
     public bool HasEnded => _ending is not null || node.IsDowned;
 
-    /// <summary>The nodes that have wanted to join at the last step. Thread-safe.</summary>
+    /// <summary>The nodes that were waiting to join at the last step. Thread-safe.</summary>
     public IEnumerable<string> Applicants =>
         _lastView is { } view ? view.Nodes.Except(view.Members).Except(view.Evicted).Except(view.Dead) : [];
 
@@ -62,7 +62,8 @@ internal sealed class Membership(
     {
         Links?.Observe();
 
-        // Before the read: a node registers before it joins, so a known node without a key has lost it.
+        // Get Akka's members before reading the roster. A node registers before it joins, so a known member
+        // without a key has then certainly lost it.
         var known = node.Members;
         if (known.Count > 0 && !_hasFounded && _seeds.Count == 0) NoteOwnJoin();
         var lease = await HoldLeaseAsync().ConfigureAwait(false);
@@ -88,7 +89,7 @@ internal sealed class Membership(
             await RemoveOthersAsync(known, view).ConfigureAwait(false);
             if (view.AwaitsAnswer) await roster.AnswerAsync().ConfigureAwait(false);
 
-            // This node has joined in place of a peer that it never reached. Now that one must stay out.
+            // This node has taken the place of a peer that it never reached, so that peer must now stay out.
             if (JoinCheck is { HasMissedPeer: true } && !view.Survivors.Contains(node.Name))
                 await roster.MarkSurvivorAsync().ConfigureAwait(false);
             if (Links is not null && !node.IsDowned) await Links.StepAsync(view).ConfigureAwait(false);
@@ -98,7 +99,8 @@ internal sealed class Membership(
     /// <summary>Lets the node's keys expire. Call it after the last step.</summary>
     public void Abandon() => _lease?.Abandon();
 
-    // Such a join races with ours. It may work at this start, and end the node at the next one.
+    // Warns that the application's own join races with RaftAkka's. It may work at this start, and down the
+    // node at the next.
     private void NoteOwnJoin()
     {
         if (!_hasOwnJoin)
@@ -106,7 +108,8 @@ internal sealed class Membership(
         _hasOwnJoin = true;
     }
 
-    // A lease that has only lapsed here still has its keys, so an outage of the store downs no node.
+    // A lease that has lapsed only locally still has its keys, so it is resumed. A store outage then downs no
+    // node.
     private async Task<KeptLease> HoldLeaseAsync()
     {
         if (_lease is { IsHeld: true }) return _lease;
@@ -184,7 +187,8 @@ internal sealed class Membership(
         _markedDead.IntersectWith(known.Keys);
         foreach (var dead in view.Dead.Where(known.ContainsKey).Where(_markedDead.Add)) node.MarkDead(dead);
 
-        // The resolver can leave two sides of a split alive, and both may reach the store.
+        // Evict the nodes that Akka has downed, because the resolver can leave both sides of a split alive,
+        // and both may reach the store.
         _seen.UnionWith(known.Keys);
         _seen.IntersectWith(view.Nodes.Except(view.Evicted));
         if (_seen.Except(alive.Keys).ToList() is [_, ..] downed && alive.ContainsKey(node.Name))

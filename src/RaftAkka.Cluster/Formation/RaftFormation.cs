@@ -41,7 +41,7 @@ public sealed class RaftFormation : IExtension
         LeaseConflicts.Watch(_cluster, leases.Store, _log);
         Node = new AkkaNode(_cluster);
 
-        // No lease has such a key, because names that begin with # are hashed.
+        // Cannot collide with a lease's key, because lease names that begin with # are hashed.
         var prefix = $"{leases.Store.Prefix}#cluster/{system.Name}/";
         var roster = new Roster(leases.Store.Client, prefix, Node.Name, leases.Store.Succession);
         var time = leases.Store.Time;
@@ -54,7 +54,8 @@ public sealed class RaftFormation : IExtension
         };
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
 
-        // Akka places no shard, coordinator or singleton on a node that is no member, and waits for none.
+        // A client-only process never joins, so Akka places no shard, coordinator or singleton on it, and
+        // never waits for it.
         Search = new MemberSearch(roster, leases.Store.Keeper);
         if (NodeRuntime.Of(system).IsClientOnly) return;
 
@@ -63,14 +64,15 @@ public sealed class RaftFormation : IExtension
         DroppedRequests.ReturnToRegions(system);
         OwnInterests.Of(system);
 
-        // An inspected node stays out of the roster. Its start may call entities, which need a cluster.
+        // A node under inspection stays out of the roster. If it is isolated, it joins itself, because its
+        // startup may call entities, which need a cluster.
         if (!Inspection.IsRunning) _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));
         else if (Inspection.IsIsolated(system)) Node.JoinSelf();
     }
 
     /// <summary>
-    /// Whether this node belongs to the one Akka cluster now. Otherwise its journal writes and its lease
-    /// acquisitions wait. It reads the clock, and sends nothing.
+    /// Whether this node is currently a member of the Akka cluster. While it is not, its journal writes and
+    /// lease acquisitions wait. The check reads the clock, and sends no messages.
     /// </summary>
     public bool IsMember => Obstacle is null;
 
@@ -83,12 +85,14 @@ public sealed class RaftFormation : IExtension
 
     internal Departure Departure { get; }
 
-    /// <summary>Only for a process that is only a client. A member's roster is in use.</summary>
+    /// <summary>
+    /// Use it only in a client-only process, because a member's membership loop already uses the roster.
+    /// </summary>
     internal MemberSearch Search { get; }
 
     /// <summary>
-    /// The settings of the lease, the resolver, singletons and shards. Make them the fallback of your own
-    /// before you create the actor system.
+    /// The default settings for the lease, the resolver, singletons and shards. Add them as a fallback to
+    /// your own configuration before you create the actor system.
     /// </summary>
     public static Config DefaultConfiguration() => Defaults;
 
@@ -156,7 +160,7 @@ public sealed class RaftFormation : IExtension
                 _log.Debug("A step of the formation has failed: {0}", e.Message);
             }
 
-            // A member's step shares the wake-up of the other ticks.
+            // A member aligns its steps with the other periodic ticks, so that they share one wake-up.
             var pause =
                 IsMember ? TickTimer.UntilNext(MemberInterval, Environment.TickCount64) : JoiningInterval;
             await changes.WaitAsync(pause).ConfigureAwait(false);
@@ -164,14 +168,15 @@ public sealed class RaftFormation : IExtension
 
         changes.Dispose();
 
-        // The end of the actor system releases the lease. One that lives on must not block the next cluster.
+        // Terminating the actor system releases the lease. If the system keeps running, abandon the lease, so
+        // that it does not block the next cluster.
         await _cluster.System.WhenTerminated.WaitAsync(ShutdownTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_cluster.System.WhenTerminated.IsCompleted) _membership.Abandon();
     }
 }
 
-/// <summary>Name it in <c>akka.extensions</c> in place of calling <see cref="RaftFormation.Get"/>.</summary>
+/// <summary>List it in <c>akka.extensions</c> instead of calling <see cref="RaftFormation.Get"/>.</summary>
 public sealed class RaftFormationProvider : ExtensionIdProvider<RaftFormation>
 {
     /// <inheritdoc/>

@@ -14,8 +14,8 @@ internal sealed record RosterView(
     public IEnumerable<string> ActiveMembers => Members.Where(member => !Evicted.Contains(member));
 
     /// <summary>
-    /// The members that have written their key since this node registered. Only these surely use this store:
-    /// a restored or copied one also has the keys of the original's members.
+    /// The members that have written their key since this node registered. Only these certainly use this
+    /// store, because a restored or copied store also has the keys of the original cluster's members.
     /// </summary>
     public required IReadOnlySet<string> Answering { get; init; }
 
@@ -33,12 +33,12 @@ internal sealed record RosterView(
 }
 
 /// <summary>
-/// The keys of an Akka cluster in the store, as one node changes them. All keys of a node have its lease, so
-/// they disappear together.
+/// Reads and writes an Akka cluster's keys in the store, on behalf of one node. All keys of a node are
+/// attached to its lease, so they disappear together.
 /// </summary>
 /// <remarks>
-/// All members belong to the same Akka cluster. A node becomes a member only if there is none, or beside a
-/// member that it sees in its own Akka cluster; and an actor system never moves to another Akka cluster.
+/// All members belong to the same Akka cluster: a node becomes a member only if there is no member yet, or if
+/// it sees a member in its own Akka cluster, and an actor system never moves to another Akka cluster.
 /// </remarks>
 internal sealed class Roster(IKeyValueClient store, string prefix, string self, Succession succession)
 {
@@ -75,7 +75,9 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
         };
     }
 
-    /// <summary>Adds this node, after it has removed its dead predecessors with all their leases.</summary>
+    /// <summary>
+    /// Removes this node's dead predecessors and all their leases, and then adds this node.
+    /// </summary>
     /// <returns>The number of those leases.</returns>
     public async Task<int> RegisterAsync(LeaseId lease)
     {
@@ -91,17 +93,21 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
         return ended.Count;
     }
 
-    /// <summary>Makes this node a member if there is none.</summary>
+    /// <summary>Makes this node the first member, unless there already is a member.</summary>
     public Task FoundAsync() =>
         PutIfAsync([Condition.Absent(KeyRange.Prefix(_members))], _members, [self], LeaseOf);
 
-    /// <summary>Makes this node a member beside another one.</summary>
+    /// <summary>Makes this node a member, provided that the given member is still active.</summary>
     public Task EnterBesideAsync(string member) => PutIfAsync(IsActive(member), _members, [self], LeaseOf);
 
-    /// <summary>Shows the nodes that want to join that this member is alive, and uses their store.</summary>
+    /// <summary>
+    /// Rewrites this member's key, which shows joining nodes that it is alive and uses the same store.
+    /// </summary>
     public Task AnswerAsync() => PutIfAsync(IsActive(self), _members, [self], LeaseOf);
 
-    /// <summary>Evicts nodes of the last read. Of two sides that evict each other, one succeeds.</summary>
+    /// <summary>
+    /// Evicts nodes that the last read listed. If two sides try to evict each other, only one succeeds.
+    /// </summary>
     public Task EvictAsync(IEnumerable<string> nodes) =>
         PutIfAsync(IsActive(self), _evicted, nodes.Take(KeyValueLimits.OperationsMax / 2), LeaseOf);
 

@@ -7,7 +7,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Groups;
 
-/// <summary>The plans of a node's two groups: the journal, and the store of the leases.</summary>
+/// <summary>Resolves the settings of a node's two groups: the journal and the lease store.</summary>
 internal sealed class ClusterPlan
 {
     public const string Section = "akka.raft-cluster";
@@ -28,7 +28,9 @@ internal sealed class ClusterPlan
     /// <param name="application">The configuration of the actor system.</param>
     /// <param name="systemName">The name of the actor system.</param>
     /// <param name="found">The location that <c>WithRaftCluster</c> has found; null if there is none.</param>
-    /// <param name="files">The files of a larger plan; null to read them now.</param>
+    /// <param name="files">
+    /// Configuration files that the caller has already loaded; null to read them now.
+    /// </param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ClusterPlan(
         Config application, string systemName, NodeLocation? found = null, ConfigFiles? files = null)
@@ -37,7 +39,8 @@ internal sealed class ClusterPlan
         (_application, _section) = (application, new ClusterSection(application, _files));
         _location = found is not null && found.Fits(_section) ? found : new NodeLocation(_section);
 
-        // Only a node that is alone can take the id from its disk: the others would not know of it.
+        // Only an embedded node may take the cluster id from its data directory, because other nodes would
+        // not know about it.
         var takesDefault = IsEmbedded && new ClusterDirectory(DataDirectory!).HasDefaultClusterId;
         ClusterId = _section.ClusterId ?? (takesDefault ? JournalDefaults.ClusterId : systemName);
     }
@@ -63,8 +66,9 @@ internal sealed class ClusterPlan
     public string? DataDirectory => _location.DataDirectory;
 
     /// <summary>
-    /// Whether this node bootstraps its groups if it has a <see cref="FoundingPermit"/>, or restored data.
-    /// Never from DNS records: two servers that each see only a part of them would bootstrap two clusters.
+    /// Whether this node bootstraps its groups if it has a <see cref="FoundingPermit"/> or restored data. It
+    /// never does with a server list from DNS, because two servers that each see only some of the records
+    /// would bootstrap two clusters.
     /// </summary>
     public bool MayFound => _section.MayBegin && IsListed && !_location.HasDnsNames;
 
@@ -77,7 +81,7 @@ internal sealed class ClusterPlan
     private FounderKind? Founder =>
         MayFound ? FounderKind.Application : IsListed ? FounderKind.Operator : null;
 
-    /// <summary>Plans the store of the leases.</summary>
+    /// <summary>Resolves the settings of the lease store.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public GroupPlan PlanStore()
     {
@@ -88,8 +92,8 @@ internal sealed class ClusterPlan
             .FoundedBy(Founder).BeginningAsAfterLoss();
     }
 
-    /// <summary>Plans the journal, for which its own section takes precedence.</summary>
-    /// <param name="defaults">HOCON with a section of the journal that is weaker than the others.</param>
+    /// <summary>Resolves the settings of the journal. The journal's own section takes precedence.</summary>
+    /// <param name="defaults">HOCON with a journal section that has the lowest precedence.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public GroupPlan PlanJournal(Config defaults)
     {
@@ -102,9 +106,11 @@ internal sealed class ClusterPlan
         return GroupPlan.Create(Plugin, sections, _application, _files).FoundedBy(Founder);
     }
 
-    /// <summary>Refuses a directory in which this node's servers would miss the user's journal.</summary>
-    /// <returns>Warnings of other journals nearby.</returns>
-    /// <exception cref="RaftConfigurationException">The message has the cure.</exception>
+    /// <summary>
+    /// Rejects a data directory in which this node's servers would not find the user's existing journal.
+    /// </summary>
+    /// <returns>Warnings about other journals nearby.</returns>
+    /// <exception cref="RaftConfigurationException">The message says how to fix it.</exception>
     public IReadOnlyList<string> CheckDirectory()
     {
         if (DataDirectory is null) return [];

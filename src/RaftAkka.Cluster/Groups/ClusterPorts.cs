@@ -10,7 +10,9 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Cluster.Groups;
 
-/// <summary>Checks, before a node's groups start, what protects Raft's port and Akka.Remote's.</summary>
+/// <summary>
+/// Checks that the Raft and Akka.Remote ports are secured, before the node's Raft groups start.
+/// </summary>
 internal static class ClusterPorts
 {
     /// <returns>The two plans, with the cluster's rule for port protection.</returns>

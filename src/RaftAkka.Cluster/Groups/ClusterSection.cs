@@ -16,8 +16,8 @@ namespace RaftAkka.Cluster.Groups;
 /// </summary>
 internal sealed class ClusterSection
 {
-    // A build has neither the settings nor the DNS records of a deployment. So whatever the application says,
-    // an inspected node is a client, which never connects.
+    // A node under inspection is always a client that never connects, whatever the application configures,
+    // because a build has neither the settings nor the DNS records of a deployment.
     private static readonly Config InspectedNode = $$"""
         {{ClusterPlan.Section}} {
           servers = ["127.0.0.1:1"], id = "", data-directory = "", address = "", listen = "", config-file = ""
@@ -99,10 +99,11 @@ internal sealed class ClusterSection
 
     public ServerId Id { get; }
 
-    /// <summary>Whether servers that are all empty may begin a new journal.</summary>
+    /// <summary>Whether the servers may bootstrap a new journal if all of them are empty.</summary>
     public bool MayBegin { get; }
 
-    // Both settings come from the first source that has one, so that a secret replaces a weaker secret-file.
+    // Takes both settings from the first source that has either, so that a secret overrides a secret-file in
+    // a source of lower precedence.
     private static SettingValues SecretAmong(params SettingValues[] sources)
     {
         foreach (var section in sources.Select(source => source.Section))

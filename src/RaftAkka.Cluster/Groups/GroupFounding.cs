@@ -10,8 +10,9 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Groups;
 
 /// <summary>
-/// Founds the store and the journal in an operator's place. The servers agree only if all of them answer
-/// with empty directories, so no partition and no lost disk of a minority or majority founds a second group.
+/// Bootstraps the lease store and the journal without an operator. That succeeds only if all servers respond
+/// and have empty directories, so neither a partition nor lost disks on a minority or a majority can
+/// bootstrap a second group.
 /// </summary>
 internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggingAdapter log)
 {
@@ -20,7 +21,8 @@ internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggin
 
     public async Task RunAsync(LeaseStore leases, string clusterId)
     {
-        // The store remembers the journal, so that an empty one never replaces it while the store survives.
+        // The lease store records that the journal exists, so that an empty journal never replaces it while
+        // the store survives.
         var founded = $"{leases.Prefix}#journal/{clusterId}";
         while (!leases.IsDisposed)
         {
@@ -39,7 +41,7 @@ internal sealed class GroupFounding(RaftClient store, GroupNode journal, ILoggin
             }
             catch (Exception e)
             {
-                // A lost answer is usual while the others start.
+                // Do not warn of an unknown outcome, which is normal while the other servers start.
                 if (!leases.IsDisposed && e is not OutcomeUnknownException)
                     log.Warning(LogId.GroupsNotServing, "The Raft groups do not serve yet: {0}", e.Message);
             }

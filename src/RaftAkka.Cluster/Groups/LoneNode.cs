@@ -7,14 +7,17 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Groups;
 
-/// <summary>What differs for a node without a list of servers, which is only for development.</summary>
+/// <summary>The special settings of a node without a server list, which is only for development.</summary>
 internal static class LoneNode
 {
-    /// <summary>Keeps Akka's breaker from ending a call before the journal's client does.</summary>
+    /// <summary>
+    /// Keeps Akka's circuit breaker from timing out a call before the journal's client does.
+    /// </summary>
     public const string BreakerSettings =
         $"{RaftPersistence.JournalPluginId}.circuit-breaker.call-timeout = 65 minutes";
 
-    // A write or a recovery that is under way at a breakpoint would time out, and stop its actor.
+    // Long timeouts for debugging. Otherwise a write or a recovery that is paused at a breakpoint would time
+    // out, and stop its actor.
     private const string DevelopmentSettings = $$"""
         {{RaftPersistence.JournalPluginId}} {
           client.timeout = 60 minutes
@@ -37,7 +40,7 @@ internal static class LoneNode
                 + "WithExtension<JournalTestKitProvider>().",
             ]);
 
-        // These defaults would hide the values of a file.
+        // Skip the development defaults if there is a config file, because they would override its values.
         var file = system.Settings.Config.GetString($"{ClusterPlan.Section}.config-file");
         return ApplicationEnvironment.IsDevelopment(system) && string.IsNullOrEmpty(file)
             ? DevelopmentSettings

@@ -5,7 +5,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Groups;
 
 /// <summary>
-/// A team that has left a managed database may not notice that it has also left its backups.
+/// Warns about missing backups, because a team that migrates from a managed database may not notice that it
+/// no longer has any.
 /// </summary>
 internal static class MissingBackups
 {

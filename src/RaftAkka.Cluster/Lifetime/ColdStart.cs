@@ -46,14 +46,15 @@ internal sealed class ColdStart
         var journal = JournalConnection.Of(system, JournalDefaults.Journal);
         journal.HeldRecoveries = start._recoveries;
 
-        // The client's stop would wait for the open query.
+        // Cancel the wait on shutdown, because stopping the client would wait for the open query.
         var stop = new CancellationTokenSource();
         NodeRuntime.Of(system).OnStop(StopSteps.StopJournals, stop.CancelAsync);
         _ = start.RunAsync(journal.Client, journal.Release.Gate, stop.Token);
     }
 
-    // A held recovery waits ahead of the client and the breakers, so their limits would not end it. A longer
-    // limit of a breaker never ends a recovery anyway, because the client's comes first.
+    // If the application has set its own timeouts, recoveries are not held: a held recovery waits before it
+    // reaches the client and the circuit breakers, so their timeouts would not apply. A breaker timeout that
+    // exceeds the client's does not count, because the client's always expires first.
     private static bool HasOwnTimeouts(Config config, TimeSpan clientTimeout) =>
         clientTimeout != JournalDefaults.Raft.GetTimeSpan("raft.client.timeout")
         || new[] { JournalDefaults.Journal, JournalDefaults.SnapshotStore }
@@ -62,7 +63,7 @@ internal sealed class ColdStart
 
     private void ExtendDefaultTimeout(Akka.Actor.Settings settings)
     {
-        // A value in the journal's own section hides this fallback by itself.
+        // A value in the journal's own section needs no check, because it overrides this fallback anyway.
         var config = settings.Config;
         if (config.HasPath(CommonTimeout) && !AkkaDefaults.Provide(config, CommonTimeout)) return;
 

@@ -9,7 +9,7 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Lifetime;
 
-/// <summary>Adds to the health of a node what a member of an Akka cluster needs to serve.</summary>
+/// <summary>Adds the readiness checks of an Akka cluster member to a node's health.</summary>
 internal sealed class Readiness : IExtension
 {
     private static readonly ProblemCode Member = new("cluster-member");
@@ -33,8 +33,8 @@ internal sealed class Readiness : IExtension
     }
 
     /// <summary>
-    /// The first call adds the checks. A probe can come before the start of the actors, and must not find a
-    /// node without checks ready.
+    /// Reports the node's problems. The first call adds the checks, because a probe can arrive before the
+    /// actors start, and a node without checks would look ready.
     /// </summary>
     public static Task<ProblemReport> ReportAsync(ActorSystem system, CancellationToken stop) =>
         system.WithExtension<Readiness, Provider>()._health.ReportAsync(stop);
@@ -43,7 +43,7 @@ internal sealed class Readiness : IExtension
     public static Task<ProblemReport> PeekAsync(ActorSystem system, CancellationToken stop) =>
         system.WithExtension<Readiness, Provider>()._health.PeekAsync(stop);
 
-    /// <summary>Whether the node is ready now, or has told a probe so before.</summary>
+    /// <summary>Whether the node is ready now, or has reported ready to an earlier probe.</summary>
     public static Task<bool> HasBeenReadyAsync(ActorSystem system) =>
         system.WithExtension<Readiness, Provider>()._health.HasBeenReadyAsync();
 

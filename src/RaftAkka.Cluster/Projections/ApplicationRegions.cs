@@ -5,12 +5,12 @@ using Akka.Hosting;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
-/// The application's shard regions, as a projection's region affects them. All regions of a role share one
-/// replicator, which is durable only if the first of them remembers its entities there.
+/// Makes the application's shard regions start before those of projections. All regions of a role share one
+/// replicator, which is durable only if the first region to start remembers its entities there.
 /// </summary>
 internal static class ApplicationRegions
 {
-    // A step of the start may itself wait for what a projection writes.
+    // The wait is limited, because a startup step may itself wait for a projection's output.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     /// <summary>Makes the regions of projections wait until Akka.Hosting has started all actors.</summary>

@@ -13,9 +13,9 @@ namespace RaftAkka.Cluster.Projections;
 /// releases share one offset. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A release records its classes in the catalog before its first write. So a catalog that is read after an
-/// event includes the class list of the event's writer. Without a catalog, a worker waits at a new class that
-/// it lacks.
+/// A release records its classes in the catalog before its first write. So a catalog read after an event
+/// includes the class list of the event's writer. Without a catalog, a worker waits at the first event of a
+/// new class that its release lacks.
 /// </remarks>
 internal sealed class ClassWaits(ProjectionPlan plan)
 {
@@ -52,7 +52,9 @@ internal sealed class ClassWaits(ProjectionPlan plan)
     }
 
     /// <summary>Call it on the handler's thread, because it runs serializers and adapters.</summary>
-    /// <returns>The event's parts, if the worker may skip those that its handler does not get.</returns>
+    /// <returns>
+    /// The event's parts. The worker may skip the parts that its handler does not subscribe to.
+    /// </returns>
     /// <exception cref="EventWaitsException">
     /// Another release handles the event, or one of its parts.
     /// </exception>

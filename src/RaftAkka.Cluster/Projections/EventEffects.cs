@@ -13,8 +13,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
-/// Encodes each effect of one event when the handler asks for it. So the first effect beyond the limit of
-/// bytes throws, before the handler has filled the heap with more.
+/// Encodes each effect of one event as soon as the handler adds it. So the first effect beyond the size limit
+/// throws, before the handler can fill the heap with more.
 /// </summary>
 internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
 {
@@ -74,7 +74,9 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
     }
 
     /// <summary>Call it once, when the handler has ended.</summary>
-    /// <exception cref="InvalidOperationException">A value has changed since its call.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// A value has changed since the handler passed it.
+    /// </exception>
     public HandledEvent Finish()
     {
         _values?.RequireUnchanged();
@@ -112,7 +114,7 @@ internal sealed class EventEffects(ProjectionPlan plan, PendingEvent handled)
                 $"The event for \"{MessageText.Line(id)}\" has a length of {length}; the limit is "
                 + $"{JournalLimits.WriteBytesMax} bytes. Nothing was stored. Emit a smaller one.");
 
-        // The servers give the event its number.
+        // The sequence number 1 is a placeholder: the servers assign the real one.
         var stored = PersistentEvents.Create(payload, 1, id, adapter.Manifest(emitted), plan.Writer);
         using var value = new Packer();
         new EventEncoder(plan.Payloads, plan.Clock.GetUtcNow).Write(value, [stored], Headers);

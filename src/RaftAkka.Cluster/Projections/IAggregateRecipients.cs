@@ -13,7 +13,7 @@ internal interface IAggregateRecipients
 
     bool Includes(Recipient recipient);
 
-    /// <summary>Makes the checks of an aggregate's <c>Send</c>, and throws if one of them fails.</summary>
+    /// <summary>Runs the same checks as an aggregate's <c>Send</c>, and throws if one fails.</summary>
     /// <returns>
     /// The recipient, and the limit for that message type; null until the aggregates have started.
     /// </returns>

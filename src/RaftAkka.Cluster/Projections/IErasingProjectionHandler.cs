@@ -4,9 +4,9 @@ namespace RaftAkka.Cluster.Projections;
 public interface IErasingProjectionHandler : IProjectionHandler
 {
     /// <summary>
-    /// Forgets an id. The call follows the id's events, and precedes those that it stores after the erase. It
-    /// is made for every erased id, so the handler may have seen none of its events. After a crash or a
-    /// failure it is retried, even with <see cref="ProjectionFailure.Skip"/>.
+    /// Removes an id's data. It is called after the id's events, and before any events stored after the
+    /// erase. It is called for every erased id, so the handler may have seen none of the id's events. After a
+    /// crash or a failure it is retried, even with <see cref="ProjectionFailure.Skip"/>.
     /// </summary>
     /// <param name="persistenceId">The erased id.</param>
     /// <param name="cancellationToken">As <see cref="ProjectionContext.CancellationToken"/>.</param>

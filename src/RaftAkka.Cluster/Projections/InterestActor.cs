@@ -7,7 +7,7 @@ namespace RaftAkka.Cluster.Projections;
 /// <summary>Tells a worker of release 0.8.0 whether a projection of this instance handles a class.</summary>
 /// <remarks>
 /// The question is the projection's name, the serializer's id and the stored name, with spaces between them.
-/// An instance of 0.8.0 with headers only becomes ready if every member has this actor.
+/// A 0.8.0 instance that uses headers becomes ready only if every member has this actor.
 /// </remarks>
 internal sealed class InterestActor(OwnInterests own) : UntypedActor
 {

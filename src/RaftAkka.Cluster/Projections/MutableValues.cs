@@ -23,7 +23,8 @@ internal sealed class MutableValues(Payloads payloads)
         if (value is null || IsImmutable.GetOrAdd(value.GetType(), type => Immutability.IsImmutable(type)))
             return;
 
-        // A serializer that encrypts, or a sequence that can be read only once, gives other bytes each time.
+        // Track only values that serialize the same way twice. An encrypting serializer, or a sequence that
+        // can be read only once, gives different bytes each time.
         if (encoded.EndsWith(BytesOf(value))) _values.Add((value, encoded));
     }
 

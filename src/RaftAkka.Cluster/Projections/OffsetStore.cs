@@ -77,7 +77,7 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         _ => null,
     };
 
-    // The additions to one total are summed here, so the servers apply one for each command.
+    // Sums the additions to each total, so that the servers apply only one per total and command.
     private StoreOffset CommandOf(List<HandledEvent> handled, long offset, ProjectionEffect? note)
     {
         var effects = new List<ProjectionEffect>();
@@ -98,14 +98,14 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
         effects.AddRange(totals.Dictionary.Select(total => new AddToTotal(total.Key, total.Value)));
         if (note is not null) effects.Add(note);
 
-        // Messages need the same feature level as the list, so the servers refuse both until they adopt that
-        // level.
+        // Messages need the same feature level as the list of handled events, so include the list: the
+        // servers then refuse the command until they adopt that level.
         var lists = claim.ListsHandled || effects.Exists(effect => effect is SendMessages);
         return new(plan.Key, worker, claim.Token, offset, effects) { Handled = lists ? list : null };
     }
 
-    // A full disk or an older server refuses a store for a long time. Starting again would repeat the
-    // handler's other effects.
+    // Retries the same command, because a full disk or an older server can refuse it for a long time.
+    // Restarting the worker would repeat the handler's external effects.
     private async Task<JournalReply> InsistAsync(
         StoreOffset store, List<HandledEvent> handled, CancellationToken stop)
     {
@@ -126,14 +126,14 @@ internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim c
                     isReported = await TryReportAsync(handled[0].Event, e, stop).ConfigureAwait(false);
             }
 
-            // A refused command cannot tell of a pause or a successor.
+            // Check the claim separately, because a refused command does not reveal a pause or a successor.
             if (!await claim.BackOffAsync(refusals, stop).ConfigureAwait(false)
                 || await claim.IsHeldAsync(stop).ConfigureAwait(false) == false)
                 return new NotOwner();
         }
     }
 
-    // Those servers still take an offset without effects.
+    // Reports the refusal in the status. Servers that refuse the effects still accept an offset without them.
     private async Task<bool> TryReportAsync(PendingEvent first, Exception refusal, CancellationToken stop)
     {
         var status = ProjectionText.ForStatus(

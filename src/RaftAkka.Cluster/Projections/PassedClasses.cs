@@ -6,7 +6,7 @@ namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
 /// Finds the classes whose events a projection has already moved past, such as another program's. Below
-/// feature level 7, a worker only waits at other classes. Thread-safe.
+/// feature level 7, a worker never waits at an event of such a class. Thread-safe.
 /// </summary>
 internal sealed class PassedClasses(ProjectionPlan plan)
 {

@@ -15,15 +15,16 @@ public interface IProjectionHandler
     /// are redelivered. The offset may be stored as soon as the task ends, so do not buffer work for a later
     /// call.
     /// </summary>
-    /// <param name="envelope">The event, as a query has it.</param>
-    /// <param name="context">Takes what is to be stored with the event's offset.</param>
+    /// <param name="envelope">The event, as a persistence query would return it.</param>
+    /// <param name="context">Collects the effects to store with the event's offset.</param>
     Task HandleAsync(EventEnvelope envelope, ProjectionContext context);
 }
 
 /// <summary>
-/// What a handler stores for one event: exactly once, and nothing if the handler throws. A call that exceeds
-/// a limit throws, and the event fails even if the handler catches that. Use it from one thread at a time,
-/// until the handler's task ends. To test a handler, create one and look at its contents.
+/// Collects a handler's effects for one event. They are stored exactly once, or not at all if the handler
+/// throws. A call that exceeds a limit throws, and the event fails even if the handler catches the exception.
+/// Use it from one thread at a time, until the handler's task ends. To test a handler, create a context and
+/// inspect its contents.
 /// </summary>
 /// <param name="cancellationToken">See <see cref="CancellationToken"/>.</param>
 public sealed class ProjectionContext(CancellationToken cancellationToken = default)
@@ -40,14 +41,15 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     private int _part;
 
     /// <summary>
-    /// Is canceled when the worker gives up this handler: when it stops or is replaced, after a failure, at
-    /// the <see cref="ProjectionOptions.HandlerTimeout"/>, and by a pause, a reset, a remove or a skip.
+    /// Is canceled when the worker abandons this handler: when the worker stops or is replaced, after a
+    /// failure, at the <see cref="ProjectionOptions.HandlerTimeout"/>, and on a pause, reset, removal or
+    /// skip.
     /// </summary>
     public CancellationToken CancellationToken => cancellationToken;
 
     /// <summary>
-    /// The index of this event, from 0, among those that an event adapter has made of one stored event. They
-    /// share offset and sequence number, and all come again if one of them fails.
+    /// The zero-based index of this event among the parts that an event adapter made from one stored event.
+    /// The parts share an offset and a sequence number, and all are redelivered if one fails.
     /// </summary>
     public int Part { get => _part; init => _part = value; }
 
@@ -118,7 +120,10 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
         Take(_reminderChanges, change, static (effects, call) => effects.ChangeReminder(call));
     }
 
-    /// <summary>Throws the first refusal again, which the handler may have caught.</summary>
+    /// <summary>
+    /// Ends one part of the event. It rethrows the context's first exception, which the handler may have
+    /// caught.
+    /// </summary>
     internal void EndPart()
     {
         _refusal?.Throw();

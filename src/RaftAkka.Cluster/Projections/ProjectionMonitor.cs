@@ -24,13 +24,15 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
     public ProjectionPlan Plan => plan;
 
-    /// <summary>Why it has no workers at this node; null if its name is free.</summary>
+    /// <summary>
+    /// Describes a name collision that keeps its workers from running on this node; null if there is none.
+    /// </summary>
     public string? Collision { get; init; }
 
     /// <summary>Ends after the first attempt to register.</summary>
     public Task Tried => _tried.Task;
 
-    /// <summary>Why the last look has failed; null if it has not.</summary>
+    /// <summary>Why the last periodic check failed; null if it succeeded.</summary>
     public Exception? Failure { get; private set; }
 
     public async Task RunAsync(CancellationToken stop)

@@ -12,7 +12,9 @@ namespace RaftAkka.Cluster.Projections;
 /// <summary>What the workers of a projection share in one process.</summary>
 /// <param name="Name">The projection's name.</param>
 /// <param name="Options">Its valid options.</param>
-/// <param name="NewHandler">Gives a worker a handler, and what to dispose when it is done with that.</param>
+/// <param name="NewHandler">
+/// Creates a worker's handler, and the scope to dispose when the worker is done with it.
+/// </param>
 /// <param name="Client">Its journal.</param>
 /// <param name="Payloads">The journal's serializers.</param>
 /// <param name="Adapters">The journal's event adapters.</param>
@@ -26,7 +28,7 @@ internal sealed record ProjectionPlan(
 
     public byte[] Tag { get; } = Options.TagBytes;
 
-    /// <summary>The writer of the events that it emits.</summary>
+    /// <summary>The writer id of the events that the projection emits.</summary>
     public string Writer { get; } =
         Encoding.UTF8.GetString(ProjectionRecord.WriterOf(ProjectionClient.KeyOf(Name)));
 

@@ -7,7 +7,9 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Projections;
 
-/// <summary>This node runs no workers of a projection, until an operator or a deploy changes that.</summary>
+/// <summary>
+/// Thrown when this node cannot run a projection until an operator or a deploy fixes the cause.
+/// </summary>
 internal sealed class ProjectionHaltedException(string message) : InvalidOperationException(message)
 {
     /// <summary>Whether no node can run it with this release, so a rollout must stop.</summary>

@@ -7,8 +7,8 @@ namespace RaftAkka.Cluster.Projections;
 
 /// <summary>
 /// One worker of a projection. It claims its slices, handles their events, and stores the offset with the
-/// handler's effects. After any doubt it claims again, which also voids a command that is still under way,
-/// and continues from what the journal has stored. A handler lasts until the next failure or claim.
+/// handler's effects. Whenever the outcome is uncertain, it claims again, which also fences off any command
+/// still in flight, and continues from the stored offset. A handler is used until the next failure or claim.
 /// </summary>
 internal sealed class ProjectionWorker : IWatchedWorker
 {
@@ -21,8 +21,8 @@ internal sealed class ProjectionWorker : IWatchedWorker
     private ScopedHandler? _handler;
     private int _errors;
 
-    // Up to this offset, handlers have got events whose effects were not stored. The servers may refuse each
-    // of them in turn, so each gets a batch of its own, or the handler would get the last ones many times.
+    // Events up to this offset were handled, but their effects were not stored. Each is retried in its own
+    // batch, because the servers may refuse them one by one, and the last ones would be handled many times.
     private long _repeatsUpTo;
 
     public ProjectionWorker(ProjectionPlan plan, int index)
@@ -92,8 +92,8 @@ internal sealed class ProjectionWorker : IWatchedWorker
         var outcome = Outcome.Passed;
         while (!_claim.IsOutdated && await _reader.NextAsync(stop).ConfigureAwait(false) is { } page)
         {
-            // An offset without events is only stored to spare a restart and the status a long search, or to
-            // clear the failure of an event that is deleted.
+            // Without events, store the offset only occasionally, to save a restart or a status query a long
+            // scan, or else to clear the failure of an event that has been deleted.
             passed += page.Passed;
             if (page.Items.IsEmpty && passed < SlicePage.PassedMax && outcome == Outcome.Passed) continue;
 
@@ -125,7 +125,7 @@ internal sealed class ProjectionWorker : IWatchedWorker
             };
             var (outcome, stored) = await HandleBatchAsync(batch, stop).ConfigureAwait(false);
 
-            // A retry reads the event again, and so notices its delete.
+            // A retry reads the event again, and so notices if it has been deleted.
             if (outcome == Outcome.Retry) _reader.Seek(stored);
             if (outcome != Outcome.Passed) return outcome;
 

@@ -28,7 +28,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
 
     private readonly ExtendedActorSystem _system;
 
-    // The instances for all journals of a system share it.
+    // The started projections, shared by this class's objects for all journals of an actor system.
     private readonly ConcurrentDictionary<string, ProjectionMonitor> _started;
 
     internal RaftProjections(
@@ -50,9 +50,11 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     /// Starts a projection in the background, until the actor system ends. With Akka.Cluster, start it on
     /// every node of its role, and sharding places its workers. Otherwise they run in this process.
     /// </summary>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores. Offsets belong to it.</param>
+    /// <param name="name">
+    /// 1 to 64 letters, digits, dots, dashes or underscores. Offsets are stored under this name.
+    /// </param>
     /// <param name="handler">
-    /// The handler. All workers of this process share it, and it stays after a failure.
+    /// The handler. All workers of this process share it, and it is not replaced after a failure.
     /// </param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <exception cref="RaftConfigurationException">The options have mistakes.</exception>
@@ -77,8 +79,12 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     /// <param name="name">The projection's name.</param>
     /// <param name="timeout">The longest wait, in real time. Default 30 s.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="TimeoutException">The message says how far it has got, and what fails.</exception>
-    /// <exception cref="InvalidOperationException">It is paused, or cannot run on this node.</exception>
+    /// <exception cref="TimeoutException">
+    /// The message gives the projection's progress and failures.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">
+    /// The projection is paused, or cannot run on this node.
+    /// </exception>
     public async Task<ProjectionStatus> WaitForEndAsync(
         string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -86,7 +92,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         limit.CancelAfter(timeout ?? TimeSpan.FromSeconds(30));
         ProjectionStatus? status = null;
 
-        // The caller may be a step of the host's start, whose end the workers would wait for.
+        // Let the workers start now. They wait for the end of the host's startup, and the caller may be part
+        // of it.
         ApplicationRegions.StopWaiting(_system);
         try
         {

@@ -19,7 +19,9 @@ public static class RaftProjectionsHosting
     /// worker gets one in a scope of its own, and a new one after each failure and each claim.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores. Offsets belong to it.</param>
+    /// <param name="name">
+    /// 1 to 64 letters, digits, dots, dashes or underscores. Offsets are stored under this name.
+    /// </param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithProjection<THandler>(
@@ -31,7 +33,9 @@ public static class RaftProjectionsHosting
 
     /// <summary>Adds a projection whose handler is a function, which all workers share.</summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores. Offsets belong to it.</param>
+    /// <param name="name">
+    /// 1 to 64 letters, digits, dots, dashes or underscores. Offsets are stored under this name.
+    /// </param>
     /// <param name="handler">As <see cref="IProjectionHandler.HandleAsync"/>.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The same builder.</returns>

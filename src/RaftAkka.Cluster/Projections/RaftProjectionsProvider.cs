@@ -7,9 +7,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Projections;
 
-/// <summary>
-/// Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftProjections.Get"/>.
-/// </summary>
+/// <summary>List it in <c>akka.extensions</c> instead of calling <see cref="RaftProjections.Get"/>.</summary>
 public sealed class RaftProjectionsProvider : ExtensionIdProvider<RaftProjections>
 {
     private const string Section = "akka.raft-projections";

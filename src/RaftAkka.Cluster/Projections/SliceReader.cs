@@ -2,7 +2,7 @@ using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
 
-/// <summary>Reads a worker's events page by page, and one page ahead.</summary>
+/// <summary>Reads a worker's events page by page, and prefetches one page.</summary>
 internal sealed class SliceReader(ProjectionPlan plan, int worker, WorkerClaim claim)
 {
     private const int PageBytesMin = 8 * 1024;
@@ -17,7 +17,7 @@ internal sealed class SliceReader(ProjectionPlan plan, int worker, WorkerClaim c
     private long _after;
     private bool _polls;
 
-    /// <summary>Lets the next page begin after an offset, with what the journal has then.</summary>
+    /// <summary>Makes the next page start after an offset, and discards the prefetched page.</summary>
     public void Seek(long after)
     {
         _after = after;
@@ -34,8 +34,8 @@ internal sealed class SliceReader(ProjectionPlan plan, int worker, WorkerClaim c
         if (await (_ahead ?? FetchAsync(_after, _polls, stop)).ConfigureAwait(false) is not { } page)
             return null;
 
-        // Polls read the servers' memory, and so spare them a scan for each worker. A poll that is behind
-        // that memory returns nothing.
+        // Poll once caught up: a poll reads from the servers' memory, which saves a scan for each worker. A
+        // poll for older events than that memory holds returns nothing.
         _polls = page.Reached == page.LastOffset || (_polls && !page.Items.IsEmpty);
         _ahead = FetchAsync(page.Reached, _polls, stop);
         _ = _ahead.ContinueWith(
@@ -56,7 +56,8 @@ internal sealed class SliceReader(ProjectionPlan plan, int worker, WorkerClaim c
                 new ReadSlices(plan.Key, worker, claim.Token, after, asked) { TakesNotices = true }, stop);
         var page = await answer.ConfigureAwait(false);
 
-        // The time of a poll includes its wait for events, and that of a small page says nothing.
+        // A slow poll does not shrink the page, because its time includes the wait for events. The time of a
+        // small page is ignored too.
         var isQuick = plan.Clock.GetElapsedTime(start) < PageTime;
         if (page?.Items.Length > asked / 2 && (isQuick || !polls))
             _pageBytes = Math.Clamp(isQuick ? 2 * asked : asked / 2, PageBytesMin, SlicePage.BytesMax);

@@ -21,13 +21,15 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     /// <summary>Whether the journal has asked for <see cref="StoreOffset.Handled"/>.</summary>
     public bool ListsHandled { get; set; }
 
-    /// <summary>Whether the claim no longer tells a pause the truth about abandoned handlers.</summary>
+    /// <summary>
+    /// Whether the claim's report on abandoned handlers, which a pause relies on, is out of date.
+    /// </summary>
     public bool IsOutdated => _hasStrayHandler != plan.Handlers.HasAbandoned(worker);
 
     /// <summary>
-    /// Waits until the worker may claim, and confirms a pause meanwhile. A new worker claims at once. A
-    /// replaced one leaves the slices to its successor unless that stalls, or the two would take them from
-    /// each other forever.
+    /// Waits until the worker may claim, and acknowledges any pause meanwhile. A new worker claims at once. A
+    /// replaced worker leaves the slices to its successor unless the successor stalls. Otherwise the two
+    /// would take the slices from each other forever.
     /// </summary>
     /// <returns>False if the journal's projection no longer has this worker.</returns>
     public async Task<bool> AwaitClaimableAsync(CancellationToken stop)
@@ -58,12 +60,12 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
             await plan.DelayAsync(wait, stop).ConfigureAwait(false);
         }
 
-        // If the successor was alive and only slow to say so, it gets more time when it is back.
+        // Double the takeover timeout, in case the successor was alive and only slow to report progress.
         _takeover *= 2;
         return true;
     }
 
-    /// <summary>Claims with a new token, which voids the commands that are still under way.</summary>
+    /// <summary>Claims with a new token, which fences off the commands that are still in flight.</summary>
     /// <returns>Null if the projection is paused, or no longer has this worker.</returns>
     public async Task<SlicesClaimed?> ClaimAsync(CancellationToken stop)
     {
@@ -80,7 +82,7 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     /// <summary>Call it when the worker has stored the outcome of a batch.</summary>
     public void OnProgress() => _takeover = TakeoverMin;
 
-    /// <summary>Asks the journal.</summary>
+    /// <summary>Asks the journal whether this worker still holds its claim.</summary>
     /// <returns>Null without an answer, because an outage of the journal ends no claim.</returns>
     public async Task<bool?> IsHeldAsync(CancellationToken stop)
     {
@@ -96,7 +98,7 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
         }
     }
 
-    /// <summary>Waits for a back-off, which ends early with the claim.</summary>
+    /// <summary>Waits for a back-off, and returns early if the claim is lost.</summary>
     /// <returns>False if the claim is lost.</returns>
     public async Task<bool> BackOffAsync(int failures, CancellationToken stop)
     {
@@ -113,8 +115,9 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
         return true;
     }
 
-    // The caller of the pause waits for the confirmation. Servers that follow the old rules would take the
-    // report of a stray handler for one.
+    // Acknowledges a pause, for which the pause's caller waits. A stray handler is reported only once the
+    // servers have adopted the new rules, because they would otherwise mistake the report for an
+    // acknowledgement.
     private async Task AnswerPauseAsync(SliceOwner owner, CancellationToken stop)
     {
         var hasStrayHandler = plan.Handlers.HasAbandoned(worker);
@@ -129,6 +132,7 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
         plan.Client.Journal.ExecuteAsync(
             new ClaimSlices(plan.Key, worker, Token, plan.Tag) { HasStrayHandler = hasStrayHandler }, stop);
 
-    // An owner with a slow handler keeps its offset, and stores the handler's time again and again.
+    // Includes the status, because an owner with a slow handler does not advance its offset, but keeps
+    // reporting the handler's running time.
     private sealed record SignOfLife(long Offset, bool IsIdle, string Status);
 }

@@ -15,7 +15,7 @@ internal sealed record Placement(Action<int> Start, IActorRef? Region = null);
 /// <summary>Decides where the workers of a projection run.</summary>
 internal static class WorkerPlacement
 {
-    /// <returns>Null if it is too early.</returns>
+    /// <returns>Null while the application's own regions are still starting.</returns>
     public static async Task<Placement?> StartAsync(
         ActorSystem system, ProjectionPlan plan, CancellationToken stop)
     {
@@ -37,7 +37,8 @@ internal static class WorkerPlacement
             .ConfigureAwait(false);
         ForgetfulRegions.Watch(system);
 
-        // If all nodes stop, a message finds no home, and its region waits for it until the phase times out.
+        // Start no workers during shutdown. If all nodes stop, the start message would find no shard, and its
+        // region would wait for it until the shutdown phase times out.
         var shutdown = CoordinatedShutdown.Get(system);
         return new(Start, region);
 
@@ -54,7 +55,7 @@ internal static class WorkerPlacement
     /// this member's singleton and replicator. Only a region starts those, so this method starts a region and
     /// stops it.
     /// </summary>
-    /// <returns>False if it is too early.</returns>
+    /// <returns>False while the application's own regions are still starting.</returns>
     public static async Task<bool> TryStartCoordinatorAsync(ActorSystem system, ProjectionPlan plan)
     {
         if (!system.Settings.HasCluster || !HasRole(system, plan)) return true;
@@ -67,7 +68,9 @@ internal static class WorkerPlacement
         return true;
     }
 
-    /// <summary>Why a projection can have no region beside the earlier ones; null if it can.</summary>
+    /// <summary>
+    /// Why a projection's region would collide with that of an earlier projection; null if it would not.
+    /// </summary>
     public static string? FindCollision(
         ActorSystem system, ProjectionPlan plan, IEnumerable<ProjectionPlan> earlier)
     {
@@ -78,9 +81,9 @@ internal static class WorkerPlacement
         return ClusterPart.FindCollision("projection", plan.Name, rivals.Select(other => other.Name));
     }
 
-    // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal knows
-    // that number, so shards remember nothing. It also fences workers, but not a handler's other effects, so
-    // the workers get the application's lease.
+    // Akka's ShardedDaemonProcess is similar, but cannot change its number of workers. The journal stores
+    // that number, so entities are not remembered. The journal also fences workers, but not a handler's
+    // external effects, so the workers use the application's lease.
     private static Task<IActorRef> StartRegionAsync(
         ActorSystem system, ProjectionPlan plan, Func<string, Props> worker)
     {
@@ -112,7 +115,9 @@ internal static class WorkerPlacement
 /// <summary>Runs a task for as long as the actor lives, and stops when the task ends.</summary>
 internal sealed class TaskActor(Func<CancellationToken, Task> run) : UntypedActor, IDisposable
 {
-    /// <summary>Cancels the task, and waits for it. So a worker that moves never overlaps itself.</summary>
+    /// <summary>
+    /// Cancels the task and waits for it, so that a moving worker never runs in two places.
+    /// </summary>
     public const string Stop = "stop";
 
     private readonly CancellationTokenSource _stop = new();
@@ -120,7 +125,7 @@ internal sealed class TaskActor(Func<CancellationToken, Task> run) : UntypedActo
     public static Props Of(Func<CancellationToken, Task> run) =>
         Props.Create<TaskActor>(run).WithDeploy(Deploy.Local);
 
-    // The task may outlast the actor, and the source has no timer to free.
+    // Only cancels the source: the task may outlive the actor, and the source has no timer to dispose.
     public void Dispose() => _ = _stop.CancelAsync();
 
     protected override void PreStart() => Task.Run(() => run(_stop.Token)).PipeTo(

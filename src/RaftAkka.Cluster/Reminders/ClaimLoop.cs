@@ -24,10 +24,10 @@ internal abstract class ClaimLoop(
     // Reminders that are due in quick succession share a claim.
     private const long PauseMin = 10 * TimeSpan.TicksPerMillisecond;
 
-    // This many fit one answer of the journal, even with the longest names.
+    // This many reminders fit in one journal response, even with the longest names.
     private const int ClaimMax = 500;
 
-    // A jump of the wall clock is noticed after this time.
+    // The longest pause, so that a jump of the wall clock is noticed within this time.
     private const long PauseMax = TimeSpan.TicksPerSecond;
 
     private readonly SemaphoreSlim _claiming = new(1);
@@ -86,10 +86,12 @@ internal abstract class ClaimLoop(
     /// <summary>Runs at the start, and after each failure.</summary>
     protected virtual Task BeginAsync(CancellationToken token) => Task.CompletedTask;
 
-    /// <summary>The least time from the start of this claim to the next one.</summary>
+    /// <summary>The minimum time from the start of this claim to the next one.</summary>
     protected virtual TimeSpan PauseAfter(RemindersClaimed claim) => TimeSpan.Zero;
 
-    /// <summary>Whether the next claim must wait. It never runs beside <see cref="SendAsync"/>.</summary>
+    /// <summary>
+    /// Whether the next claim must wait. It never runs concurrently with <see cref="SendAsync"/>.
+    /// </summary>
     protected abstract Task<bool> IsPausedAsync(CancellationToken token);
 
     /// <summary>Reads and sends the reminders of a claim that has found some.</summary>
@@ -101,7 +103,7 @@ internal abstract class ClaimLoop(
         if (claimed.MinBy(one => one.Due) is { } oldest) OnClaimed?.Invoke(oldest);
     }
 
-    // Timers round down to milliseconds.
+    // Rounds up, because timers round down to milliseconds.
     private static TimeSpan Whole(long ticks) =>
         TimeSpan.FromMilliseconds(Math.Ceiling(new TimeSpan(Math.Max(ticks, 0)).TotalMilliseconds));
 
@@ -116,8 +118,8 @@ internal abstract class ClaimLoop(
         Task<long>? poll = null;
         var isPollOutdated = false;
 
-        // If this node's clock is ahead, that time has come here before it has at the leader. The loop then
-        // polls until this monotonic time, because a new message may be due earlier.
+        // The monotonic time at which that reminder is due by the leader's clock, which may be behind this
+        // node's. Until then the loop polls, because a new message may be due earlier.
         var dueAtLeader = 0L;
         while (true)
         {
@@ -148,7 +150,7 @@ internal abstract class ClaimLoop(
 
     /// <summary>Sends one batch unless claims are paused, and waits to keep the rate.</summary>
     /// <returns>
-    /// The queue's first time afterwards, and the monotonic time before which a claim is useless.
+    /// The time of the queue's next claim, and the monotonic time before which a claim is useless.
     /// </returns>
     private async Task<(long First, long DueAtLeader)> SendDueAsync(long first, CancellationToken token)
     {
@@ -160,7 +162,8 @@ internal abstract class ClaimLoop(
             _isFailing = false;
             if (!store.HasTestClock) dueAtLeader = start + Math.Min(first - claim.LeaderTime, PauseMax);
 
-            // A claim of large messages is full with a few, and a backlog of those must still reach the rate.
+            // Skip the minimum pause during a backlog. A claim holds only a few large messages, and they must
+            // still reach the configured rate.
             var hasBacklog = sent > 0 && first <= Math.Min(store.Now.UtcTicks, claim.LeaderTime);
             pause = Math.Max(sent * TimeSpan.TicksPerSecond / settings.MaxRate, hasBacklog ? 0 : PauseMin);
             pause = Math.Max(pause, PauseAfter(claim).Ticks);
@@ -183,7 +186,7 @@ internal abstract class ClaimLoop(
         }
     }
 
-    // A claim takes the reminders of a tenth of a second.
+    // One claim takes a tenth of a second's worth of reminders at the maximum rate.
     private async Task<(RemindersClaimed Claim, int Sent)> ClaimAsync(CancellationToken token)
     {
         await _claiming.WaitAsync(token).ConfigureAwait(false);

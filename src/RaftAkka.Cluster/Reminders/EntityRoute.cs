@@ -8,10 +8,10 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
-/// Tries a reminder on the extractor of a shard region, before the region gets it. Akka takes only the
-/// entity's id from a <see cref="ShardingEnvelope"/>, and asks the application's extractor for the shard and
-/// the message. A null or an exception there restarts the region or the shard, and a wrong shard starts a
-/// second copy of the entity. A proven fault refuses the reminder, and a doubt warns once.
+/// Tests a reminder against a shard region's message extractor before the region gets it. Akka takes only the
+/// entity id from a <see cref="ShardingEnvelope"/>, and asks the application's extractor for the shard and
+/// the message. A null or an exception there restarts the region or the shard, and a wrong shard starts the
+/// entity twice. A proven fault rejects the reminder; a suspected one logs a single warning.
 /// </summary>
 /// <param name="region">A shard region of this node, or its proxy.</param>
 /// <param name="log">The application's log.</param>
@@ -30,10 +30,15 @@ internal sealed class EntityRoute(IActorRef region, ILoggingAdapter log)
     private bool _hasLookedForDoubt;
     private bool _hasWarned;
 
-    /// <summary>No reminder passes a proxy, and its extractor may differ from the region's.</summary>
+    /// <summary>
+    /// Whether the region is a proxy. Its faults only cause a warning, because no reminder is delivered
+    /// through a proxy, and its extractor may differ from the region's.
+    /// </summary>
     public bool IsProxy { get; init; }
 
-    /// <summary>Akka has no query for the extractor, but gives it to the region's constructor.</summary>
+    /// <summary>
+    /// Reads the extractor from the region's constructor arguments, because Akka has no API for it.
+    /// </summary>
     public static IMessageExtractor? ExtractorOf(IActorRef region) =>
         ActorTree.PropsOf(region)?.Arguments.OfType<IMessageExtractor>().FirstOrDefault();
 

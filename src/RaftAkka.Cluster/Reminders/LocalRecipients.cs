@@ -16,7 +16,8 @@ internal sealed class LocalRecipients(
     ActorSystem system, Func<string, Action<Reminder>, ReminderDelivery> create,
     Action<StoredReminder> onClaimed)
 {
-    // Akka tells nobody that a region or an actor has started. Most regions do so in the first 10 s.
+    // The number of quick polls at startup. Akka has no event for the start of a region or an actor, and most
+    // regions start within the first 10 s.
     private const int QuickLooks = 40;
 
     private readonly TickTimer _looks = new(TimeProvider.System);

@@ -7,12 +7,12 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
-/// Finds the pending reminder with the earliest due time, with bounded work. The journal orders a queue by
-/// the next attempt, and searches only its start. A reminder that waits for its back-off can lie behind
-/// that, so the deliveries of this node report what they claim, and the oldest one is followed by its name.
+/// Finds the pending reminder with the earliest due time, with bounded work. The journal sorts a queue by
+/// next attempt and searches only its head, so it can miss a reminder that is backing off. Therefore this
+/// node's deliveries report what they claim, and this class tracks the oldest such reminder by name.
 /// </summary>
 /// <param name="journal">The journal.</param>
-/// <param name="clock">Times the refusals of servers.</param>
+/// <param name="clock">Measures the time since the servers last refused a query.</param>
 /// <param name="ownQueues">The queues of this node, which are all that a limited role may read.</param>
 internal sealed class OverdueReminders(
     JournalClient journal, TimeProvider clock, Func<IEnumerable<string>> ownQueues)
@@ -24,10 +24,11 @@ internal sealed class OverdueReminders(
     private StoredReminder? _followed;
     private long? _roleRefusedAt;
 
-    /// <summary>Follows a reminder that was pending a moment ago, unless an older one is followed.</summary>
+    /// <summary>Tracks a reminder that was just pending, unless an older one is already tracked.</summary>
     public void Report(StoredReminder reminder)
     {
-        // After the time of its next attempt, the followed one has ended, or a claim reports it again.
+        // Also replace the tracked reminder once its next attempt is past: it has either ended, or a claim
+        // will report it again.
         lock (_following)
             if (_followed is null || reminder.Due <= _followed.Due || reminder.Claimed > _followed.Next)
                 _followed = reminder;

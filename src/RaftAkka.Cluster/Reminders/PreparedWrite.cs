@@ -12,7 +12,7 @@ internal sealed class PreparedWrite
     private readonly object[] _events;
     private readonly EventWithReminders? _attached;
 
-    /// <summary>Serializes the changes at once, but no more than fit.</summary>
+    /// <summary>Serializes the changes immediately, and stops at the limits of a write.</summary>
     /// <exception cref="InvalidOperationException">The reminders are in another journal.</exception>
     public PreparedWrite(Eventsourced actor, object[] events, IEnumerable<ReminderChange> reminders)
     {
@@ -66,7 +66,8 @@ internal sealed class PreparedWrite
             + $"Set the actor's JournalPluginId or {ReminderSettings.Section}.journal-plugin-id.");
     }
 
-    // Should a later Akka or another plugin store the events alone, the actor must not take that for success.
+    // If a later Akka version or another plugin stores the events without their reminders, the actor must not
+    // treat that as success.
     private Action<object> Checked(Action<object> handler) => stored =>
     {
         if (_attached is { IsTaken: false })

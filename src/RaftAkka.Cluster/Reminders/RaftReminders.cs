@@ -12,7 +12,8 @@ namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
 /// The extension that stores reminders in the journal, and sends those that are due to the shard regions and
-/// named actors of this node. All members are thread-safe. Await a change before the next one of its key.
+/// named actors of this node. All members are thread-safe. Await each change before you make the next change
+/// to the same key.
 /// </summary>
 public sealed class RaftReminders : IExtension
 {
@@ -67,8 +68,9 @@ public sealed class RaftReminders : IExtension
         system.WithExtension<RaftReminders, RaftRemindersProvider>();
 
     /// <summary>
-    /// Sends the reminders of <see cref="Recipient.Actor"/> with a name to an actor, until it terminates or
-    /// another gets the name here. If several nodes use the name, each attempt goes to one of their actors.
+    /// Registers an actor for the reminders of the <see cref="Recipient.Actor"/> with this name, until the
+    /// actor terminates or another is registered under the name on this node. If several nodes use the name,
+    /// each attempt goes to one of their actors.
     /// </summary>
     public void Register(string name, IActorRef actor)
     {
@@ -136,16 +138,16 @@ public sealed class RaftReminders : IExtension
         await Store.ChangeAsync(Encode([ReminderChange.Cancel(recipient, key)]), cancellationToken)
             .ConfigureAwait(false) > 0;
 
-    /// <summary>Stores up to 1,000 changes of 2 MiB together: all in their order, or none.</summary>
+    /// <summary>Stores up to 1,000 changes, of at most 2 MiB in total, atomically and in order.</summary>
     /// <exception cref="ArgumentException">A time or a size is out of range.</exception>
     /// <exception cref="System.Runtime.Serialization.SerializationException">
     /// A message cannot be serialized or read back.
     /// </exception>
     /// <exception cref="ReminderRefusedException">
-    /// A recipient is unknown or has too many, or its region's extractor cannot route reminders.
+    /// A recipient is unknown or has too many reminders, or its region's extractor cannot route reminders.
     /// </exception>
     /// <exception cref="RaftClientException">
-    /// The call has failed; its type says whether it may apply.
+    /// The call has failed. The exception's type says whether the changes may have been stored.
     /// </exception>
     public async Task ApplyAsync(
         IEnumerable<ReminderChange> changes, CancellationToken cancellationToken = default) =>
@@ -178,9 +180,7 @@ public sealed class RaftReminders : IExtension
         await Store.ChangeAsync(Encode([change]), token).ConfigureAwait(false) == 0;
 }
 
-/// <summary>
-/// Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftReminders.Get"/>.
-/// </summary>
+/// <summary>List it in <c>akka.extensions</c> instead of calling <see cref="RaftReminders.Get"/>.</summary>
 public sealed class RaftRemindersProvider : ExtensionIdProvider<RaftReminders>
 {
     /// <inheritdoc/>

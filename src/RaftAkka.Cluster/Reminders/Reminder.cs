@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
-/// What a recipient gets until it acknowledges it, and what lists of pending reminders show.
+/// A pending reminder. It is delivered to its recipient until acknowledged, and is also returned by listings.
 /// </summary>
 public sealed class Reminder
 {
@@ -46,15 +46,17 @@ public sealed class Reminder
 
     /// <summary>The message that was scheduled.</summary>
     /// <exception cref="System.Runtime.Serialization.SerializationException">
-    /// This node cannot read it. That only happens in a list, because such a reminder is not delivered.
+    /// This node cannot deserialize it. That happens only in a listing, because such a reminder is not
+    /// delivered.
     /// </exception>
     public object Message => _message.Value;
 
     internal StoredReminder Stored { get; }
 
     /// <summary>
-    /// Ends the reminder, or lets it wait for its next repetition. It returns at once, and has no effect on a
-    /// reminder that has replaced this one. If the journal does not get it, the reminder comes again.
+    /// Completes the reminder, or lets it wait for its next repetition. It returns at once, and does not
+    /// affect a reminder that has replaced this one. If the acknowledgement is lost, the reminder is
+    /// redelivered.
     /// </summary>
     public void Acknowledge() => _store.Acknowledge(this);
 

@@ -3,8 +3,8 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
-/// A change that <see cref="RaftReminders.ApplyAsync"/> stores, or a persistent actor with its events: see
-/// <see cref="PersistWithReminders"/>. Times, sizes and messages are checked then.
+/// A change to a reminder. It is stored by <see cref="RaftReminders.ApplyAsync"/>, or by a persistent actor
+/// with its events (see <see cref="PersistWithReminders"/>). Its times, sizes and message are validated then.
 /// </summary>
 public sealed class ReminderChange
 {
@@ -44,7 +44,7 @@ public sealed class ReminderChange
     /// <summary>The time between its repetitions; null if it comes once.</summary>
     public TimeSpan? Interval { get; private init; }
 
-    /// <summary>Schedules a reminder, in place of the recipient's reminder with that key.</summary>
+    /// <summary>Schedules a reminder, and replaces the recipient's reminder with the same key.</summary>
     /// <param name="recipient">Who gets it.</param>
     /// <param name="key">Its name among the reminders of that recipient.</param>
     /// <param name="message">Serialized as the journal's events are, to at most 64 KiB.</param>
@@ -54,7 +54,7 @@ public sealed class ReminderChange
         Recipient recipient, string key, object message, TimeSpan delay, TimeSpan? interval = null) =>
         new(recipient, key, message) { Delay = delay, Interval = interval };
 
-    /// <summary>Schedules a reminder, in place of the recipient's reminder with that key.</summary>
+    /// <summary>Schedules a reminder, and replaces the recipient's reminder with the same key.</summary>
     /// <param name="recipient">Who gets it.</param>
     /// <param name="key">Its name among the reminders of that recipient.</param>
     /// <param name="message">Serialized as the journal's events are, to at most 64 KiB.</param>

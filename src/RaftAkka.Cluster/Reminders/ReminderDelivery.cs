@@ -41,7 +41,8 @@ internal sealed class ReminderDelivery(
         {
             _ = reminder.Message;
 
-            // The test kit promises every reminder that is due.
+            // With a test clock, ignore the brake, because the test kit guarantees delivery of every due
+            // reminder.
             var isSent = Brake.MaySend(claimed) || Store.HasTestClock;
             if (isSent) send(reminder);
             Brake.Add(claimed, isSent);

@@ -94,7 +94,8 @@ internal sealed class ReminderEdits(
             recipients.Has(target.Queue) ? known : change.Action, reminder, due.Delay, settings.MaxPending);
     }
 
-    // A node without the region and a proxy cannot know the route. The region's nodes try it in any case.
+    // Skips the check on a node with neither the region nor a proxy. The region's nodes always check the
+    // route on delivery.
     private void CheckRoute(StoredReminder reminder)
     {
         if (reminder.Queue is not [.. var type, '/']) return;

@@ -14,7 +14,7 @@ namespace RaftAkka.Cluster.Reminders;
 internal sealed class ReminderStore(
     JournalClient journal, Payloads payloads, ReminderSettings settings, ILoggingAdapter log)
 {
-    // So many fit a command, even with the longest names.
+    // This many acknowledgements fit in one command, even with the longest names.
     private const int BatchMax = 500;
 
     private readonly Lock _acknowledging = new();
@@ -24,7 +24,7 @@ internal sealed class ReminderStore(
     // The simulator replaces these two.
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Waits, and ends in a work item of its own, also after no time.</summary>
+    /// <summary>Waits, and always continues in a new work item, even for a zero delay.</summary>
     public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
         await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
@@ -38,7 +38,7 @@ internal sealed class ReminderStore(
     /// <summary>Whether a test sets the time, which the journal's clock must then not limit.</summary>
     public bool HasTestClock => TestTime() is not null;
 
-    /// <summary>Ends when the acknowledgements so far are stored, or given up.</summary>
+    /// <summary>Completes when all acknowledgements so far have been stored or have failed.</summary>
     public Task Acknowledged
     {
         get
@@ -47,11 +47,13 @@ internal sealed class ReminderStore(
         }
     }
 
-    /// <summary>The size of a reminder in an answer, at most.</summary>
+    /// <summary>An upper bound on a reminder's size in a response.</summary>
     public static int BytesOf(StoredReminder reminder) => 100 + reminder.Message.Length
         + (3 * (reminder.Recipient.Length + reminder.Key.Length + (reminder.Writer?.Length ?? 0)));
 
-    /// <summary>The number of reminders of a size for which <see cref="ReadAsync"/> is complete.</summary>
+    /// <summary>
+    /// How many reminders of the given size one <see cref="ReadAsync"/> call is sure to return.
+    /// </summary>
     public static int ReadableAtOnce(int bytes) =>
         Math.Min(JournalLimits.WriteBytesMax / 2 / bytes, JournalLimits.ReminderEditsMax);
 
@@ -62,7 +64,9 @@ internal sealed class ReminderStore(
         return (await ExecuteAsync<RemindersChanged>(command, token).ConfigureAwait(false)).Found;
     }
 
-    /// <summary>Acknowledgements that come while a command is open share the next one.</summary>
+    /// <summary>
+    /// Acknowledgements that arrive while a command is in flight are batched into the next command.
+    /// </summary>
     public void Acknowledge(Reminder reminder)
     {
         var edit = new ReminderEdit(ReminderAction.Acknowledge, ReminderChange.Acknowledge(reminder).Target);
@@ -73,7 +77,7 @@ internal sealed class ReminderStore(
         }
     }
 
-    /// <summary>Claims due reminders, which nobody gets again for a back-off.</summary>
+    /// <summary>Claims due reminders. Nobody can claim them again until their back-off has passed.</summary>
     public async Task<RemindersClaimed> ClaimAsync(byte[] queue, int countMax, CancellationToken token)
     {
         var claim = new ClaimReminders(
@@ -93,7 +97,7 @@ internal sealed class ReminderStore(
 
     /// <summary>Reads claimed reminders with their positions.</summary>
     /// <remarks>
-    /// An answer leaves out those that have ended since their claim, and does not say which.
+    /// A response omits reminders that have ended since their claim, without saying which, so this bisects.
     /// </remarks>
     public async Task<List<ClaimedReminder>> MatchAsync(
         byte[] queue, QueuePosition[] positions, CancellationToken token)
@@ -107,7 +111,9 @@ internal sealed class ReminderStore(
         return [.. first, .. await MatchAsync(queue, positions[half..], token).ConfigureAwait(false)];
     }
 
-    /// <summary>Returns the queue's first time when it is not the known one, or after some seconds.</summary>
+    /// <summary>
+    /// Returns the time of the queue's next claim once it differs from <c>known</c>, or after a few seconds.
+    /// </summary>
     public async Task<long> PollAsync(byte[] queue, long known, CancellationToken token)
     {
         return (await journal.PollAsync(new PollReminders(queue, known), token).ConfigureAwait(false)).First;
@@ -120,7 +126,7 @@ internal sealed class ReminderStore(
         journal.ListRemindersAsync([], long.MaxValue, token).Select(stored => new Reminder(stored, this));
 
     /// <summary>
-    /// Reads the message back, so that a mistake shows now, and not when the reminder is due.
+    /// Serializes a message and deserializes it again, so that an error shows now and not when it is due.
     /// </summary>
     public byte[] WriteMessage(StoredReminder target, object message)
     {

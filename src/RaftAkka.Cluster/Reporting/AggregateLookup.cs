@@ -46,7 +46,7 @@ internal sealed class AggregateLookup(
 
     /// <summary>The state, as this release computes it.</summary>
     /// <param name="upTo">The state is that of this version, unless the history is shorter.</param>
-    /// <param name="turns">Limits the replays.</param>
+    /// <param name="turns">Limits the concurrent replays.</param>
     /// <param name="token">Ends the wait.</param>
     public async Task<LookupPage> ReadStateAsync(long upTo, ReplayTurns turns, CancellationToken token)
     {
@@ -64,10 +64,11 @@ internal sealed class AggregateLookup(
     }
 
     /// <summary>The events up to a version as they are stored, the newest first.</summary>
-    /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
+    /// <exception cref="ArgumentException">The page token is invalid.</exception>
     public async Task<LookupPage> ReadEventsAsync(long upTo, string? page, CancellationToken token)
     {
-        // The name of a page has its last event, and the journal's offset when the list began.
+        // A page token holds the number of the page's last event, and the journal's offset when the listing
+        // began.
         var status = await ReadStatusAsync(token).ConfigureAwait(false);
         var (last, began) = page is null ? (Math.Min(upTo, status.Highest), status.Gaps.LastOffset)
             : page.Split('.') is [var number, var offset] ? (NumberIn(number), NumberIn(offset))
@@ -94,7 +95,7 @@ internal sealed class AggregateLookup(
     }
 
     /// <summary>The messages and reminders that the aggregate has yet to handle.</summary>
-    /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
+    /// <exception cref="ArgumentException">The page token is invalid.</exception>
     public async Task<LookupPage> ReadIncomingAsync(string? page, CancellationToken token)
     {
         var prefix = new StoredReminder($"{services.Type.Options.Region}/{id}", Key: "").Name();
@@ -113,13 +114,13 @@ internal sealed class AggregateLookup(
     }
 
     /// <summary>The aggregate's messages that their recipients have yet to handle.</summary>
-    /// <exception cref="ArgumentException">The page is none that an earlier one has named.</exception>
+    /// <exception cref="ArgumentException">The page token is invalid.</exception>
     public async Task<LookupPage> ReadOutgoingAsync(string? page, CancellationToken token)
     {
         var query = new ListMessages(PersistenceId, Recipient: default, LookupPage.EntriesMax, NameIn(page));
         var (listed, next) = await Journal.QueryAsync(query, token).ConfigureAwait(false);
 
-        // That list has no payloads. A message that is gone by now has been handled.
+        // The listing has no payloads, so read each message. A message that is gone by now has been handled.
         var found = await Task.WhenAll(listed.Select(async one =>
             (await Journal.QueryAsync(new ListReminders(one.Name(), 1), token).ConfigureAwait(false))
             .Find(whole => whole.Key == one.Key))).ConfigureAwait(false);
@@ -142,7 +143,8 @@ internal sealed class AggregateLookup(
             ? Base64Url.DecodeFromChars(page)
             : throw UnknownPage();
 
-    // The texts of projections, views and the tool have persistence ids.
+    // Hints at the prefix, because users may paste a persistence id from a projection, a view or the CLI
+    // tool.
     private string DescribeAbsence()
     {
         var prefix = services.Type.Options.IdPrefix;

@@ -16,13 +16,15 @@ internal sealed record AggregateRoute(string Name, string Region, string IdPrefi
             .Select(type => new AggregateRoute(type.Name, type.Options.Region, type.Options.IdPrefix)),
     ];
 
-    /// <summary>Names a message's recipient. It has no link if it is no aggregate of this instance.</summary>
+    /// <summary>
+    /// Describes a message's recipient. The link is null unless this instance has its aggregate class.
+    /// </summary>
     public static (string Text, AggregateLink? Link) RecipientOf(
         IEnumerable<AggregateRoute> routes, StoredReminder message) => Describe(
         routes.FirstOrDefault(route => $"{route.Region}/" == message.Queue), message.Recipient,
         route => route.Region.Length + 1);
 
-    /// <summary>The same for its sender.</summary>
+    /// <summary>As <c>RecipientOf</c>, for the message's sender.</summary>
     public static (string Text, AggregateLink? Link) SenderOf(
         IEnumerable<AggregateRoute> routes, StoredReminder message)
     {

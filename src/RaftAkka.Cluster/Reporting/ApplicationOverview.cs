@@ -14,7 +14,7 @@ internal sealed record ApplicationOverview(
     /// <summary>The names of the classes of aggregates that this instance can look up.</summary>
     public IReadOnlyList<string> Aggregates { get; init; } = [];
 
-    /// <summary>Combines what the instances and the journal have told.</summary>
+    /// <summary>Combines the reports of the instances and the journal.</summary>
     public static ApplicationOverview Of(
         IReadOnlyList<InstanceAnswer> answers, JournalSurvey survey, IEnumerable<AggregateRoute> routes)
     {
@@ -23,7 +23,8 @@ internal sealed record ApplicationOverview(
         var judged = answers.OfType<InstanceAnswer.Reported>().SelectMany(one => one.Report.Consumers);
         var stored = new StoredFindings(survey);
 
-        // The journal tells whether a projection or a view fails, is paused or lags.
+        // Prefer the journal's titles, which say whether a projection or a view is failing, paused or
+        // lagging.
         var titles = JournalFindings.Of(survey).DistinctBy(one => one.Key).ToDictionary(one => one.Key);
         return new ApplicationOverview(
             [
@@ -57,7 +58,7 @@ internal sealed record ApplicationOverview(
         return new Instance(answer.Name, answer.Address, state, version, answer.IsSelf);
     }
 
-    // The instances may describe one cause in different words, so the details have those of each.
+    // Merges findings by key. If the instances describe one cause differently, the details list each text.
     private static List<Finding> Merge(IReadOnlyList<InstanceAnswer> answers) =>
     [
         .. answers.SelectMany(FindingsOf).GroupBy(finding => finding.Key).Select(same =>
@@ -76,7 +77,8 @@ internal sealed record ApplicationOverview(
 
     private static IEnumerable<Finding> FindingsOf(InstanceAnswer answer)
     {
-        // The Raft server of a dead instance is silent too. Both have one key, so they become one entry.
+        // A dead instance's Raft server is silent too. Both findings use the same key, so they merge into one
+        // entry.
         var (name, key, silence) = (answer.Name, $"instance/{answer.Address}", $"silent/{answer.Name}");
         switch (answer)
         {

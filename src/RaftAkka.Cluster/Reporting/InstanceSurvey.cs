@@ -65,7 +65,8 @@ internal sealed class InstanceSurvey(ActorSystem system, TimeSpan timeout)
             name, address, $"It has not answered within {timeout.TotalSeconds:0} s.");
         if (isUnreachable) return silence with { Reason = "The Akka cluster cannot reach it." };
 
-        // An instance without the actor would log the question as a dead letter, but not an Identify.
+        // Send Identify first: an instance without the actor would log the question as a dead letter, but
+        // does not log an Identify.
         var actors = new MemberActors(system, member.Address, timeout);
         var identity = await actors.IdentifyAsync(ReportActor.Name).ConfigureAwait(false);
         if (identity is null) return silence;

@@ -41,12 +41,12 @@ internal sealed partial class LookupEntries(Serialization serializers)
     private static string Visible(string text) =>
         Encoding.UTF8.GetString(JsonText.EscapeInvisible(Encoding.UTF8.GetBytes(text)));
 
-    // Each of .NET's encoders escapes all characters beyond U+FFFF. Only the invisible ones should stay so.
+    // All of .NET's JSON encoders escape characters beyond U+FFFF. This unescapes the visible ones.
     private static string WithEmoji(string json) => EscapedPair().Replace(json, escape =>
         Regex.Unescape(escape.Value) is [_, _] pair
         && CharUnicodeInfo.GetUnicodeCategory(pair, 0) != UnicodeCategory.Format ? pair : escape.Value);
 
-    // It also matches an escaped backslash, because no escape begins at the second character of that.
+    // Also matches an escaped backslash, so that its second character is not read as the start of an escape.
     [GeneratedRegex(@"\\\\|\\uD[89AB]..\\uD[C-F]..")]
     private static partial Regex EscapedPair();
 
@@ -61,7 +61,7 @@ internal sealed partial class LookupEntries(Serialization serializers)
             }
             catch (NotSupportedException)
             {
-                // Such as a string, or a message of Protobuf.
+                // The payload is not JSON, e.g. a string or a Protobuf message.
                 var value = serializers.Deserialize(payload, serializer, manifest);
                 return (value.GetType().Name, $"{value}");
             }

@@ -4,7 +4,7 @@ namespace RaftAkka.Cluster.Reporting;
 
 /// <summary>One page of a list about an aggregate. The live page's scripts read it as JSON.</summary>
 /// <param name="Entries">At most <see cref="EntriesMax"/>.</param>
-/// <param name="Next">Names the following page; null for the last one.</param>
+/// <param name="Next">The token of the next page; null on the last page.</param>
 internal sealed record LookupPage(IReadOnlyList<LookupEntry> Entries, string? Next = null)
 {
     public const int EntriesMax = 20;
@@ -18,9 +18,11 @@ internal sealed record LookupPage(IReadOnlyList<LookupEntry> Entries, string? Ne
     public static LookupPage OfFailure(string reason) => new([]) { Failure = reason };
 }
 
-/// <summary>A state, an event, a message or a reminder. No text has characters that reorder others.</summary>
+/// <summary>
+/// A state, an event, a message or a reminder. Its texts contain no bidirectional control characters.
+/// </summary>
 /// <param name="Name">The name of its class.</param>
-/// <param name="Facts">Such as its number, or its sender.</param>
+/// <param name="Facts">A short description, such as its number or its sender.</param>
 /// <param name="Content">Its value as JSON, or why that is missing.</param>
 internal sealed record LookupEntry(string Name, string Facts, string Content)
 {
@@ -30,7 +32,7 @@ internal sealed record LookupEntry(string Name, string Facts, string Content)
     /// <summary>Each as <c>name: value</c>.</summary>
     public IReadOnlyList<string> Headers { get; init; } = [];
 
-    /// <summary>The recipient of a message.</summary>
+    /// <summary>The sender of an incoming message, or the recipient of an outgoing one.</summary>
     public AggregateLink? Aggregate { get; init; }
 
     /// <summary>The last error of a message.</summary>

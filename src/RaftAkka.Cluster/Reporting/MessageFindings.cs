@@ -54,7 +54,8 @@ internal sealed class MessageFindings(
     private static string QueueOf(string? name, IEnumerable<AggregateRoute> routes) =>
         $"{routes.FirstOrDefault(route => route.Name == name)?.Region ?? name}/";
 
-    // Until the journal's servers are upgraded, it counts none, and only the instances know a few.
+    // Until its servers are upgraded, the journal counts no messages, and only the instances know about a
+    // few.
     private static List<Finding> Entries(string queue, string state, long counted, List<Finding> known)
     {
         var count = Math.Max(counted, known.Count);

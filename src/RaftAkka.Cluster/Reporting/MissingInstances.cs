@@ -3,15 +3,17 @@ using RaftAkka.Client;
 namespace RaftAkka.Cluster.Reporting;
 
 /// <summary>
-/// The Akka cluster forgets a dead instance within seconds, but its Raft server stays a member. So an
-/// instance that hosts servers counts as missing until an operator removes those. Make one call at a time.
+/// Finds missing instances. The Akka cluster forgets a dead instance within seconds, but its Raft server
+/// stays a member. So an instance that hosts servers counts as missing until an operator removes those
+/// servers. Make one call at a time.
 /// </summary>
 internal sealed class MissingInstances
 {
-    // The servers that are known to run in an instance. A journal can also have servers of the tool.
+    // The servers that are known to run inside an instance. A journal can also have servers run by the CLI
+    // tool.
     private readonly HashSet<string> _hosted = [];
 
-    /// <param name="answers">Those of the Akka cluster's members.</param>
+    /// <param name="answers">The answers of the Akka cluster's members.</param>
     /// <param name="servers">The members of the journal's group.</param>
     /// <returns>The answers and the missing instances, by name.</returns>
     public List<InstanceAnswer> AddTo(IEnumerable<InstanceAnswer> answers, IEnumerable<MemberStatus> servers)
@@ -23,7 +25,8 @@ internal sealed class MissingInstances
 
         foreach (var server in named)
         {
-            // A server that was already silent at the first look counts if its peers run in instances.
+            // A server that was already unreachable at the first check counts if its peers run inside
+            // instances.
             if (server.IsReachable ? !_hosted.Contains(NameOf(server)) : _hosted.Count == 0) continue;
             if (all.Exists(answer => answer.Name == NameOf(server))) continue;
 

@@ -8,7 +8,7 @@ namespace RaftAkka.Cluster.Reporting;
 
 /// <summary>
 /// The problems of projections and views that only the journal knows, such as those of a silent or older
-/// instance. They are for the page of an application, so they have ids and errors.
+/// instance. They appear on the application's live page, so they include ids and error messages.
 /// </summary>
 internal sealed class StoredFindings(JournalSurvey survey)
 {

@@ -42,7 +42,8 @@ internal static class IgnoredMembers
     private static IEnumerable<object> PartsOf(object value) =>
         ObjectParts.IsPlain(value) ? [] : ObjectParts.Of(value, PartsMax)?.OfType<object>() ?? [];
 
-    // Each serializer obeys other attributes, and an initializer may bring the value back.
+    // Tests a real round trip, because each serializer obeys different attributes, and an initializer may
+    // restore the value.
     public static MemberInfo? FindLost(object command, Serialization serialization)
     {
         var sent = SetMembersOf(command).ToList();

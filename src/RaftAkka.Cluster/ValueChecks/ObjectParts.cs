@@ -18,7 +18,7 @@ internal static class ObjectParts
     public static bool IsPlain([NotNullWhen(false)] object? value) =>
         value is null or string or IActorRef || LayoutOf(value).IsPlain;
 
-    /// <returns>Null if it does not show them, or has more than that many.</returns>
+    /// <returns>Null if the parts cannot be read, or if there are more than <c>countMax</c>.</returns>
     public static object?[]? Of(object value, int countMax)
     {
         var layout = LayoutOf(value);
@@ -49,7 +49,8 @@ internal static class ObjectParts
             return new Layout { IsPlain = true };
         if (type.GetInterfaces().Any(IsCollection)) return new Layout { IsCollection = true };
 
-        // Reading a lazy sequence may use it up. The platform's classes lead to all of the process.
+        // Skip lazy sequences, which reading may consume, and the platform's classes, whose fields can reach
+        // every object in the process.
         if (type.IsAssignableTo(typeof(IEnumerable)) || type.IsAssignableTo(typeof(Delegate)))
             return new Layout();
         if (!type.IsValueType && IsOfPlatform(type)) return new Layout();

@@ -12,8 +12,9 @@ namespace RaftAkka.Cluster.ValueChecks;
 /// attributes that may rename or hide them, its subtypes, and the same for each type within it.
 /// </summary>
 /// <remarks>
-/// A needless difference costs each id one replay, and a missed one gives a wrong state. So this leaves out
-/// only what cannot matter, and the internals of .NET and Akka, which change with their versions.
+/// An unnecessary difference in the description costs each id one replay, but a missed difference gives a
+/// wrong state. So it omits only what cannot matter, and the internals of .NET and Akka, which change with
+/// their versions.
 /// </remarks>
 internal static class StateShape
 {
@@ -77,7 +78,7 @@ internal static class StateShape
         .Select(DescribeAttribute)
         .Order(StringComparer.Ordinal));
 
-    // These differ between a debug build and a release, or have the version of a generator.
+    // These attributes differ between debug and release builds, or contain a code generator's version.
     private static bool IsOfCompiler(Type attribute) => attribute.Namespace
         is "System.Runtime.CompilerServices" or "System.Diagnostics" or "System.CodeDom.Compiler";
 

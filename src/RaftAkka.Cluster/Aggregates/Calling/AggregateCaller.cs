@@ -12,7 +12,7 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
-/// <summary>The type of the answer to a command that has none.</summary>
+/// <summary>The placeholder answer type for a command that has no answer.</summary>
 internal abstract class NoAnswer;
 
 /// <summary>Makes the calls of one instance to one class of aggregates. Thread-safe.</summary>
@@ -50,14 +50,15 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             return _meter.MeasureAsync(
                 kind, input, trace => AskAsync<TAnswer>(kind, id, input, key, trace, token));
 
-        // In an overload, a refusal must cost far less than a call. So nothing is thrown for it here.
+        // Return a faulted task instead of throwing: under overload, a refusal must cost far less than a
+        // call.
         var refusal = new CallFailures(Type, kind, id, input, key is not null)
             .Of(AggregateFailure.Overloaded, overload.Reason);
         _meter.OnRefused(kind, input, refusal);
         return Task.FromException<TAnswer>(refusal);
     }
 
-    /// <summary>Answers a query here, from the state at an earlier version.</summary>
+    /// <summary>Answers a query on this instance, from the state at an earlier version.</summary>
     public Task<TAnswer> QueryAtAsync<TAnswer>(
         string id, long version, object input, CancellationToken token) =>
         _meter.MeasureAsync(
@@ -67,8 +68,10 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         string id, long after, bool follows, CancellationToken token) =>
         new HistoryReader(services, _polls, id, follows, token).ReadAsync(after);
 
-    /// <summary>Runs a call that goes to the journal directly, and counts it among the open ones.</summary>
-    /// <param name="subject">Begins the sentence of a refusal.</param>
+    /// <summary>
+    /// Runs a call that goes directly to the journal, and counts it towards the limit of open calls.
+    /// </summary>
+    /// <param name="subject">Describes the call at the start of the overload error message.</param>
     /// <param name="call">Runs unless too many calls are open.</param>
     public async Task CountAsync(string subject, Func<Task> call)
     {
@@ -129,7 +132,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
             if (outcome is Failed { Failure: AggregateFailure.Invalid } unread)
                 outcome = JudgeUnread(unread, body);
 
-            // A command that surely is not stored can begin again with a later expiry.
+            // If the generated key has expired and the command is certainly not stored, retry with a later
+            // expiry.
             if (outcome is not KeyExpired || call.MayCount)
                 return ResultOf<TAnswer>(outcome, call, failures, token);
         }
@@ -176,14 +180,16 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The message reaches a span, and that of the cause may quote a header.
+            // Omit the cause's message: it may quote a header, and this message is recorded in a trace span.
             var failure = failures.Of(
                 AggregateFailure.Faulted, $"The function of AddEventHeaders has thrown {e.GetType().Name}.");
             throw new AggregateCallException(failure.Failure, failure.Message, e);
         }
     }
 
-    /// <returns>Null, or a query that counts among the open calls until its result is taken.</returns>
+    /// <returns>
+    /// Null if the query cannot run locally. Otherwise it counts as an open call until <c>TakeOutcome</c>.
+    /// </returns>
     private LocalQuery? TryAskHere(string id, TypedBytes body, ActivityContext trace)
     {
         if (Local is not { } local || !MayHost() || calls.IsClosed || services.Instance.IsStopping())
@@ -248,7 +254,8 @@ internal sealed class AggregateCaller(EngineServices services, CallTable calls, 
         }
     }
 
-    // The aggregate's instance cannot read the input. If this instance can, the two run different releases.
+    // The aggregate's home cannot deserialize the input. If this instance can, the two run different
+    // releases.
     private Failed JudgeUnread(Failed unread, TypedBytes body)
     {
         try

@@ -8,12 +8,12 @@ namespace RaftAkka.Cluster.Aggregates.Calling;
 /// <summary>The open calls of one instance to all aggregates. Thread-safe.</summary>
 internal sealed class CallTable(WorkScheduler scheduler)
 {
-    // A generated key expires this long after its call, because clocks differ.
+    // A generated key stays valid this long after its call's timeout, to allow for clock skew.
     private static readonly TimeSpan KeyMargin = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<long, OpenCall> _open = new();
 
-    // An aggregate tells the calls of all instances apart by their ids.
+    // Starts at a random value, because an aggregate identifies the calls of all instances by id alone.
     private long _lastId = scheduler.Random.NextInt64(long.MaxValue / 2);
     private long _journalTimeAtZero;
     private volatile bool _isClosed;
@@ -52,7 +52,9 @@ internal sealed class CallTable(WorkScheduler scheduler)
 
     public void OnReply(AggregateReply reply) => _open.GetValueOrDefault(reply.CallId)?.OnReply(reply);
 
-    /// <summary>Ends all calls. The web server of a downed instance would wait for their timeouts.</summary>
+    /// <summary>
+    /// Ends all calls. Otherwise a downed instance's web server would wait for them to time out.
+    /// </summary>
     public void Close()
     {
         _isClosed = true;

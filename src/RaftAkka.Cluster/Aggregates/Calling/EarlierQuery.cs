@@ -6,8 +6,8 @@ using RaftAkka.Cluster.Aggregates.Storing;
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
 /// <summary>
-/// A query of the state at an earlier version. Its caller's instance computes that state as one of its
-/// limited loads, and keeps nothing of it.
+/// A query of the state at an earlier version. The caller's instance rebuilds that state under its load
+/// limiter, and does not cache it.
 /// </summary>
 internal sealed class EarlierQuery(
     EngineServices services, string id, long version, Func<CommittedState, Task<Outcome>> answer)
@@ -23,17 +23,22 @@ internal sealed class EarlierQuery(
 
     public int Bytes { get; }
 
-    /// <summary>Ends when the application's code has ended too, which may be long after the call.</summary>
+    /// <summary>
+    /// Completes when the application's code has returned, which may be long after the call has ended.
+    /// </summary>
     public Task Computation { get; private set; } = Task.CompletedTask;
 
-    /// <returns><see cref="Answered"/> or <see cref="Failed"/>, at the latest when the token ends.</returns>
+    /// <returns>
+    /// <see cref="Answered"/> or <see cref="Failed"/>. Returns early if the token is canceled.
+    /// </returns>
     public async Task<Outcome> RunAsync(CancellationToken token)
     {
         var timeout = services.Type.Options.CallTimeout;
         using var limit = new CancellationTokenSource(timeout, services.Scheduler.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
 
-        // The application's code cannot be ended, so the caller leaves a replay or a handler that hangs.
+        // The application's code cannot be aborted, so if a replay or a handler hangs, just stop waiting for
+        // it.
         var running = RetryAsync(either.Token);
         Computation = running;
         var ended = running.WaitAsync(either.Token);
@@ -63,7 +68,8 @@ internal sealed class EarlierQuery(
                 _lastReason = Outcome.ReasonOf(e);
             }
 
-            // A canceled delay would continue on the thread pool, and race there with the end of the call.
+            // Pass no token: a canceled delay would continue on the thread pool, and race with the call's
+            // end.
             await Task.Delay(RetryDelay, services.Scheduler.Clock, CancellationToken.None)
                 .ConfigureAwait(false);
         }
@@ -82,7 +88,7 @@ internal sealed class EarlierQuery(
             .ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
 
-        // An erase or a restore also explains any failure of the replay.
+        // Check for an erase or a restore even if the replay fails, because it would explain the failure.
         var answering = AnswerAsync(history, ticket);
         await ((Task)answering).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await history.IsReplacedAsync().ConfigureAwait(false)
@@ -103,7 +109,8 @@ internal sealed class EarlierQuery(
         value = await history.ReplayAsync(value, after, version).ConfigureAwait(false);
         var state = history.StateOf(value, mark: default) with { Highest = version };
 
-        // The handler may read a history or another aggregate, which needs a ticket of its own.
+        // Release the ticket first: the handler may read a history or another aggregate, which needs a ticket
+        // too.
         ticket.Dispose();
         return await answer(state).ConfigureAwait(false);
     }

@@ -12,21 +12,23 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
 /// <summary>
-/// One read of an aggregate's events from the journal, which needs neither the aggregate's home nor its
-/// state. It asks for a page only when the one before is consumed.
+/// One read of an aggregate's events from the journal. It needs neither the aggregate's home nor its state,
+/// and requests a page only when the previous page has been consumed.
 /// </summary>
-/// <param name="services">Those of the aggregate's class.</param>
-/// <param name="polls">Those of the class's followers.</param>
+/// <param name="services">The services of the aggregate's class.</param>
+/// <param name="polls">The long polls shared by the class's readers that follow new events.</param>
 /// <param name="id">The aggregate's id.</param>
 /// <param name="follows">Whether to wait for new events at the end.</param>
 /// <param name="token">Ends the read.</param>
 internal sealed class HistoryReader(
     EngineServices services, SharedPolls polls, string id, bool follows, CancellationToken token)
 {
-    // All followers of an id decode a pushed page at once. They read a larger one like any other page.
+    // The size limit of a page that a poll delivers, because all readers that follow an id decode it at once.
+    // A larger page is read again through the load limiter.
     private const int PushedBytesMax = 4096;
 
-    // Many readers want only a few events. And when thousands begin at once, each gets its first ones soon.
+    // Keep the first page small: many readers want only a few events, and when thousands start at once, each
+    // gets its first events soon.
     private const int FirstPageEventsMax = 100;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
@@ -85,8 +87,8 @@ internal sealed class HistoryReader(
         }
     }
 
-    // A server pushes only the events since the last erase or restore. Otherwise its answer is empty and ends
-    // before the journal does, and the next read finds the cause.
+    // A poll returns only events since the last erase or restore. If one has happened, the page is empty and
+    // ends before the journal's head, and the next ordinary read detects the cause.
     private async Task<(Page Page, long? CurrentAt)> PollAsync(long offset, long after)
     {
         var persistenceId = services.Type.PersistenceIdOf(id);
@@ -94,7 +96,7 @@ internal sealed class HistoryReader(
         if ((page.Items.IsEmpty && page.Reached < page.Head) || page.Items.Length > PushedBytesMax)
             return (page with { Reached = after, Items = default }, null);
 
-        // A poll counts in offsets, and a read in versions.
+        // Convert the position: a poll uses journal offsets, but a read uses versions.
         foreach (var (_, record) in page.ReadItems()) after = EventDecoder.SequenceNrOf(record.Span);
         return (page with { Reached = after }, page.Reached);
     }
@@ -109,14 +111,14 @@ internal sealed class HistoryReader(
         return (page, page.Reached >= status.Highest ? status.Gaps.LastOffset : null);
     }
 
-    // Thousands of pages would fill the client's queue, the heap and the thread pool, ahead of all commands.
-    // So a page counts as a load until its reader has a thread. Each retry queues again.
+    // Thousands of concurrent pages would fill the client's queue, the heap and the thread pool, and delay
+    // commands. So a page holds a load ticket until its reader has a thread. Each retry queues again.
     private async Task<(Page Page, IdStatus Status)> ReadAsLoadAsync(ReadPage read)
     {
         using var ticket = new LoadLimiter.Ticket(services.Instance.Loads);
         await WaitAsync(ticket).ConfigureAwait(false);
 
-        // The status comes after the page, so it shows each erase and restore that the page may follow.
+        // Read the status after the page, so that it reveals any erase or restore that affected the page.
         var page = await Journal.QueryAsync(read, token).ConfigureAwait(false);
         var status = await Journal.QueryAsync(new ReadIdStatus(read.Name, default), token)
             .ConfigureAwait(false);
@@ -124,7 +126,8 @@ internal sealed class HistoryReader(
         return (page, status);
     }
 
-    // Pages use the lane of the longest loads, which no real load reaches. Other reads pass the followers.
+    // Pages queue as the longest possible loads, in a lane that no real load uses. Finite reads take priority
+    // over reads that follow new events.
     private async Task WaitAsync(LoadLimiter.Ticket ticket)
     {
         if (!follows) ticket.OnCaller();
@@ -173,7 +176,7 @@ internal sealed class HistoryReader(
         }
     }
 
-    // A follower outlasts every outage. Any other read retries each of its steps for the time of a call.
+    // A read that follows new events retries through any outage. Other reads retry each step for CallTimeout.
     private async Task<T> AskAsync<T>(Func<Task<T>> ask)
     {
         var deadline = services.Scheduler.Now + services.Type.Options.CallTimeout;

@@ -109,7 +109,8 @@ internal sealed class OpenCall(AggregateRequest request, ICallRouter router, Wor
         }
     }
 
-    // A later attempt may be on its way. Its reply before the next timer makes the outcome known.
+    // A later attempt may still be in flight, so wait for its reply until the next timer. That reply would
+    // make the outcome known.
     private void Fail(Outcome failure)
     {
         _failure ??= failure;
@@ -123,7 +124,7 @@ internal sealed class OpenCall(AggregateRequest request, ICallRouter router, Wor
         if (2 * _pause < FirstSilence) _pause *= 2;
     }
 
-    // An attempt just before the deadline would only turn a known failure into an unknown outcome.
+    // Skip an attempt just before the deadline: it would only turn a known failure into an unknown outcome.
     private void WakeAfter(TimeSpan wait)
     {
         var left = TimeSpan.FromTicks(Math.Max((request.Deadline - scheduler.Now).Ticks, 0));

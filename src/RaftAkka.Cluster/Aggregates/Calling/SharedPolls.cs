@@ -7,17 +7,19 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Calling;
 
 /// <summary>
-/// Lets the followers that wait at one id and offset share a poll. Followers that began at different offsets
-/// meet at the id's next event. Thread-safe.
+/// Lets history readers that wait for new events at the same id and offset share one long poll. Readers that
+/// started at different offsets converge at the id's next event. Thread-safe.
 /// </summary>
 internal sealed class SharedPolls(JournalClient journal, WorkScheduler scheduler)
 {
     private readonly Dictionary<(string Id, long Offset), List<TaskCompletionSource<Page>>> _open = [];
 
-    /// <summary>Continues where the application's code may run.</summary>
+    /// <summary>
+    /// Waits for new events. The task completes on a thread where the application's code may run.
+    /// </summary>
     /// <param name="persistenceId">The id whose events end the poll.</param>
-    /// <param name="offset">The journal's offset up to which the follower has all events of the id.</param>
-    /// <param name="token">Ends the wait of this follower. The server ends the poll within seconds.</param>
+    /// <param name="offset">The journal offset up to which the reader has all events of the id.</param>
+    /// <param name="token">Cancels only this reader's wait. The server ends the poll within seconds.</param>
     public async Task<Page> PollAsync(string persistenceId, long offset, CancellationToken token)
     {
         var (key, follower) = ((persistenceId, offset), new TaskCompletionSource<Page>());

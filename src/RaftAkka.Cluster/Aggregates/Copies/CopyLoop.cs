@@ -5,19 +5,22 @@ using RaftAkka.Cluster.Aggregates.Requests;
 namespace RaftAkka.Cluster.Aggregates.Copies;
 
 /// <summary>
-/// Answers the open queries of one copy, one at a time. Call its members under the table's gate; the
-/// application's code runs outside it, on the scheduler.
+/// Answers the pending queries of one local copy of a state, one at a time. Call its members under the
+/// table's lock; the application's code runs outside the lock, on the scheduler.
 /// </summary>
 /// <remarks>
-/// The copy watches the replica from before its load, and each query's round begins after both the query's
-/// arrival and the load's end. When that round has passed, the replica has applied everything that the query
-/// must see, and everything that the load has seen. An erase or a loss among that has dropped the copy, so a
-/// copy that remains has the state and the writes of one history. A load that reads only the replica is never
-/// ahead of it, so the round before that load is enough for the query that has started it.
+/// Why the answers are linearizable: the copy watches the local replica from before it loads, and a query's
+/// read round starts after the query has arrived and the load has ended. Once that round has passed, the
+/// replica has applied everything that the query must see or that the load saw. An erase or a data loss in
+/// those entries drops the copy, so a surviving copy's state and writes belong to the same history. A load
+/// that reads only the local replica is never ahead of it, so the round before that load suffices for the
+/// query that started the load.
 /// </remarks>
 internal sealed class CopyLoop
 {
-    /// <summary>While a load or an <c>Apply</c> takes longer, the queries of its id go to the home.</summary>
+    /// <summary>
+    /// While a load or an <c>Apply</c> runs longer than this, the id's queries go to its home.
+    /// </summary>
     public static readonly TimeSpan ComputeTimeout = TimeSpan.FromSeconds(1);
 
     private readonly LocalQueries _owner;
@@ -42,7 +45,7 @@ internal sealed class CopyLoop
 
     private CopyTable Table => _owner.Table;
 
-    /// <param name="query">It has taken its bytes from the instance's budget of waiting requests.</param>
+    /// <param name="query">A query whose bytes are already charged to the instance's request budget.</param>
     public void Add(LocalQuery query)
     {
         _waiting.Enqueue(query);
@@ -67,7 +70,9 @@ internal sealed class CopyLoop
         return (subject, Services.Scheduler.Now - since, true);
     }
 
-    /// <summary>A handler that is running continues, but its answer is ignored.</summary>
+    /// <summary>
+    /// Redirects all queries to the home. A running handler continues, but its answer is ignored.
+    /// </summary>
     public void SendAllHome()
     {
         while (_waiting.TryDequeue(out var query)) EndLater(query, outcome: null);
@@ -123,7 +128,8 @@ internal sealed class CopyLoop
 
         if (_waiting.Count > 0) return;
 
-        // As at the home, crawlers of unknown ids leave nothing here.
+        // Drop the copy of an id without events, as the home does, so that scans of unknown ids use no
+        // memory.
         if (_copy is { Phase: CopyPhase.Current, Sized.State.Highest: 0 }) Table.Drop(_copy);
         _owner.OnIdle(_id, this);
     }
@@ -150,7 +156,7 @@ internal sealed class CopyLoop
                 _handler = handler;
             }
 
-            // The home may run a release whose handler does not fail.
+            // On failure, pass the query to the home, which may run a release whose handler succeeds.
             outcome = (await handler.RunAsync(state).ConfigureAwait(false)).Outcome as Answered;
         }
         finally
@@ -183,7 +189,7 @@ internal sealed class CopyLoop
         return after;
     }
 
-    // The next query starts first, because the continuation of this one's caller may block.
+    // Starts the next query before this one completes, because the caller's continuation may block.
     private bool TryFinish(LocalQuery query)
     {
         lock (Table.Gate)

@@ -6,12 +6,12 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Copies;
 
 /// <summary>
-/// Computes the states of copies, which runs the application's code. Any failure only returns null: the
-/// aggregate's home may run another release, and it reports what it cannot do either.
+/// Computes the states of local copies, by running the application's code. Any failure returns null, so that
+/// the query goes to the aggregate's home. The home may run another release, and reports its own failures.
 /// </summary>
 internal static class CopyStates
 {
-    // A state is measured again when its new events exceed its last size by so much.
+    // A state's size is measured again when its new events exceed its last measured size by this many bytes.
     private const int UnmeasuredBytesMax = 512;
 
     /// <returns>

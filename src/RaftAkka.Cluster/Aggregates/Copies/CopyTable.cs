@@ -9,25 +9,26 @@ using RaftAkka.Persistence.Storage;
 namespace RaftAkka.Cluster.Aggregates.Copies;
 
 /// <summary>
-/// The states that one instance keeps current from its own replica, for all classes. The journal's machine
-/// adds each write to the copy of its id, and any other change of a history drops the copy. Call the other
-/// members under <see cref="Gate"/>.
+/// The copies of aggregate states that this instance keeps up to date from its local replica, for all
+/// classes. The journal's state machine adds each write to its id's copy; any other change to a history drops
+/// the copy. Hold <see cref="Gate"/> to call any member other than the replica's callbacks.
 /// </summary>
 /// <remarks>
-/// A full table takes no new id, and evicts none for it: if more states are read than fit, each query would
-/// otherwise cost a load, while the homes have those states in memory.
+/// A full table admits no new id and evicts nothing. Otherwise, if more states were read than fit, each query
+/// would cost a load, although the homes have those states in memory.
 /// </remarks>
-/// <param name="scheduler">Has the time.</param>
+/// <param name="scheduler">Provides the current time.</param>
 /// <param name="bytesMax">The budget for all states and their waiting writes.</param>
 internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IReplicaWatcher
 {
     private const int CopyBytes = 256;
 
-    // If a load is slow, its queries go to the home, but the load continues. So loads could pile up without a
-    // limit, and hold up the commands of this instance's own aggregates, which share their limiter.
+    // Limits concurrent loads. A slow load continues after its queries have gone to the home, so loads could
+    // pile up and delay the commands of this instance's own aggregates, which use the same load limiter.
     private const int LoadsMax = 256;
 
-    // Beyond this size and that of its state, an unread copy is dropped: a load costs less than its writes.
+    // A copy that nobody queries is dropped when its unapplied writes exceed its state's size by this many
+    // bytes, because reloading is then cheaper than applying them.
     private const int UnreadBytesMax = 1024;
 
     private static readonly TimeSpan UnreadAfter = TimeSpan.FromSeconds(1);
@@ -45,10 +46,10 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
     /// <summary>The part of the budget that is used.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The most that one state may take, and so may its waiting writes.</summary>
+    /// <summary>The size limit of one state, and also of its unapplied writes.</summary>
     public long ShareMax => bytesMax / 8;
 
-    /// <summary>The budget for a heap of at most so many bytes.</summary>
+    /// <summary>Returns the memory budget for a given heap limit.</summary>
     public static long BytesMaxFor(long heapBytes) => Math.Min(heapBytes / 16, 64 << 20);
 
     /// <summary>Finds the copy of an id, or adds one that needs a load and <see cref="EndLoad"/>.</summary>
@@ -151,7 +152,7 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
 
     public void OnAllChanged() => DropAll();
 
-    /// <summary>Takes the gate itself.</summary>
+    /// <summary>Acquires <c>Gate</c> itself.</summary>
     public void DropAll()
     {
         lock (Gate)
@@ -169,7 +170,7 @@ internal sealed class CopyTable(WorkScheduler scheduler, long bytesMax) : IRepli
         if (waiting > UnreadBytesMax + copy.Sized.Bytes && scheduler.Now - copy.LastUse >= UnreadAfter)
             return false;
 
-        // One array for all events spares the garbage collector, which would move an object for each write.
+        // Keep all events in one array, so that the garbage collector need not move an object for each write.
         var array = before.Array ?? [];
         if (waiting > array.Length)
         {

@@ -26,7 +26,7 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
         }
     }
 
-    /// <summary>Ends the query, now or later. No handler runs on this thread.</summary>
+    /// <summary>Queues the query, or ends it at once. No handler runs on the calling thread.</summary>
     public void Add(string id, LocalQuery query)
     {
         bool isAdded;
@@ -49,7 +49,7 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
         }
     }
 
-    /// <summary>Names the handlers and loads that have run for at least some time.</summary>
+    /// <summary>Lists the handlers and loads that have been running for at least the given time.</summary>
     public List<(string Id, string Text, bool IsLoad)> FindSlowerThan(TimeSpan limit)
     {
         var slow = new List<(string, string, bool)>();
@@ -73,7 +73,7 @@ internal sealed class LocalQueries(EngineServices services, CopyTable table, Rea
         }
     }
 
-    /// <summary>Call it under the gate. A late call of a loop that is gone changes nothing.</summary>
+    /// <summary>Call it under the table's lock. A late call from a removed loop has no effect.</summary>
     public void OnIdle(string id, CopyLoop loop)
     {
         if (_busy.GetValueOrDefault(id) == loop) _busy.Remove(id);

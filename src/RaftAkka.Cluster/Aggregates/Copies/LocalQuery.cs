@@ -21,7 +21,7 @@ internal sealed class LocalQuery(TypedBytes body, ActivityContext trace, EngineS
 
     public int Bytes => body.Bytes.Length;
 
-    /// <summary>Has null if the caller must ask the aggregate's home.</summary>
+    /// <summary>The query's outcome; null if the caller must ask the aggregate's home.</summary>
     public Task<Outcome?> Ended => _ended.Task;
 
     public bool IsAbandoned => _isAbandoned;
@@ -49,7 +49,7 @@ internal sealed class LocalQuery(TypedBytes body, ActivityContext trace, EngineS
     public override DecisionCause CauseWith(Outcome outcome) =>
         throw new NotSupportedException("A query makes no decision.");
 
-    // As at the home, each call of a query has a key of its own.
+    // As at the home, each call of a query gets a unique idempotency key.
     public override string KeyFor(string persistenceId, long erases) =>
         HashOf(persistenceId, fields => fields.Number(_identity ??= services.Scheduler.Random.NextInt64()));
 }

@@ -4,9 +4,9 @@ using RaftAkka.Cluster.Aggregates.Storing;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// A message to an erased aggregate is parked or dropped without a decision, because a decision would store
-/// the id again. This outcome never leaves its round, which has confirmed with the journal that the id is
-/// erased.
+/// The outcome of a message to an erased aggregate: it is parked or dropped without a decision, because
+/// storing a decision would recreate the id. This outcome is used only within its round, which has confirmed
+/// with the journal that the id is erased.
 /// </summary>
 internal abstract record AfterErase : Outcome
 {

@@ -6,18 +6,18 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// The aggregates of one shard. It stays correct beside a rival with the same ids, so sharding only saves
-/// conflicts. No member runs the application's code, or waits. Thread-safe.
+/// The aggregates of one shard. It stays correct even if another instance runs the same ids, so sharding only
+/// avoids write conflicts. No member runs the application's code or blocks. Thread-safe.
 /// </summary>
 internal sealed class AggregateShard(EngineServices services)
 {
-    /// <summary>An idle aggregate stays in memory for once to twice this time.</summary>
+    /// <summary>An idle aggregate stays in memory for between one and two of these periods.</summary>
     public static readonly TimeSpan Generation = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Busy> _busy = new(StringComparer.Ordinal);
 
-    // The notices that wait in the backlog. Each claim of a message adds one, so they are merged here.
+    // The due notices that wait in the backlog, merged by id and sender, because each claim adds a notice.
     private readonly Dictionary<(string Id, string Prefix), DueSender> _waiting = [];
 
     // An idle aggregate is only its state, so dropping it needs no protocol, and loses no request.
@@ -44,7 +44,7 @@ internal sealed class AggregateShard(EngineServices services)
     private Action<string, DueSender> NotifyAgain => field ??= Notify;
 
     /// <param name="request">One attempt.</param>
-    /// <param name="reply">Is called under the shard's lock, so it must return at once.</param>
+    /// <param name="reply">Is called under the shard's lock, so it must not block.</param>
     public void Receive(AggregateRequest request, Action<AggregateReply> reply)
     {
         if (request.Body is not { } body) return;
@@ -92,7 +92,7 @@ internal sealed class AggregateShard(EngineServices services)
         }
     }
 
-    /// <summary>Names the handlers and loads that have run for at least some time.</summary>
+    /// <summary>Lists the handlers and loads that have been running for at least the given time.</summary>
     public List<(string Id, string Text, bool IsLoad)> FindSlowerThan(TimeSpan limit)
     {
         lock (_gate)
@@ -105,7 +105,7 @@ internal sealed class AggregateShard(EngineServices services)
             ];
     }
 
-    /// <summary>Takes no more requests, and ends when the open rounds have ended.</summary>
+    /// <summary>Stops accepting requests, and completes when the running rounds have ended.</summary>
     public Task DrainAsync()
     {
         lock (_gate)
@@ -114,7 +114,7 @@ internal sealed class AggregateShard(EngineServices services)
             _waiting.Clear();
             Loops.ForEach(loop => loop.Drain());
 
-            // A round that has not begun will never read, and so would keep its permit.
+            // Release the permits here, because a round that has not started would never release its permit.
             foreach (var busy in _busy.Values) busy.Permit?.Dispose();
             return _busy.Count == 0 ? Task.CompletedTask : _drained.Task;
         }
@@ -148,7 +148,8 @@ internal sealed class AggregateShard(EngineServices services)
     private NoticeBacklog.QueueKey QueueOf(string id, DueSender sender) =>
         new(sender.Prefix, NeedsLoad: !_young.ContainsKey(id) && !_old.ContainsKey(id));
 
-    // Meanwhile, a request or another sender may have woken the aggregate, or the shard may have drained.
+    // While the notice waited, a request or another sender may have activated the aggregate, or the shard may
+    // have drained.
     private void OnPermit(string id, string prefix, IDisposable permit)
     {
         lock (_gate)
@@ -170,7 +171,8 @@ internal sealed class AggregateShard(EngineServices services)
         return _busy[id] = new Busy(this, new StateCache(id, cached, services), services);
     }
 
-    // An id without events loads with one read, so crawlers of unknown ids leave nothing here.
+    // An id without events is not cached: it loads with one read, and scans of unknown ids then use no
+    // memory.
     private void OnIdle(StateCache cache)
     {
         _busy.Remove(cache.Id);
@@ -214,7 +216,7 @@ internal sealed class AggregateShard(EngineServices services)
 
         private void OnLoopIdle()
         {
-            // A round that has run out of memory has not returned its permit.
+            // Release the permit, in case the round ran out of memory before it could do so.
             if (_commands is { IsIdle: true }) Permit?.Dispose();
             if (_commands?.IsIdle != false && _queries?.IsIdle != false) shard.OnIdle(cache);
         }

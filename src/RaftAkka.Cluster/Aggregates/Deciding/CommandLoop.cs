@@ -1,6 +1,6 @@
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>Decides the commands and messages of one aggregate. The two take turns.</summary>
+/// <summary>Runs the commands and messages of one aggregate, in alternating rounds.</summary>
 internal sealed class CommandLoop(
     StateCache cache, EngineServices services, Lock gate, Action onIdle, Action<string, DueSender> notify)
     : RoundLoop(cache, services, gate, onIdle)
@@ -11,7 +11,9 @@ internal sealed class CommandLoop(
     private bool _isTurnOfMessages;
     private bool _wasAsync;
 
-    /// <summary>From the <see cref="NoticeBacklog"/>, if a notice has woken the aggregate.</summary>
+    /// <summary>
+    /// The permit from the <see cref="NoticeBacklog"/>, if a notice activated the aggregate.
+    /// </summary>
     public IDisposable? Permit { get; set; }
 
     protected override bool HasWork => base.HasWork || _senders is { IsEmpty: false };
@@ -32,7 +34,8 @@ internal sealed class CommandLoop(
         if (!_isTurnOfMessages)
             return Requests.Take(decider.RoundMax) is [_, ..] works ? () => decider.RunAsync(works) : null;
 
-        // After an asynchronous handler, the next probably is one, too. More messages would be read in vain.
+        // After an asynchronous handler, read only one message: the next handler is probably asynchronous
+        // too, and needs a round of its own.
         var countMax = _wasAsync ? 1 : Math.Min(decider.RoundMax, MessageRound.MessagesMax);
         var senders = _senders!.Take(Math.Min(countMax, MessageRound.SendersMax));
         var round = _messages = new MessageRound(Cache, senders, Services, notify);
@@ -49,7 +52,8 @@ internal sealed class CommandLoop(
 
     protected override void OnStopped() => _messages?.Stop();
 
-    // The messages before a hanging one must be stored without it, or the same round would hang again.
+    // After a round of several messages hangs, run them singly. The messages before the hanging one are then
+    // stored, instead of hanging with it again.
     protected override void OnAbandoned(Progress next) => _decider = new Decider(Cache, next, Services)
     {
         SingleRounds = _messages is { IsSingle: false } ? MessageRound.MessagesMax : 0,

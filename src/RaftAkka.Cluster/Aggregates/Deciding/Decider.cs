@@ -14,8 +14,9 @@ using static RaftAkka.Cluster.Aggregates.Deciding.WriteResult;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// Runs the rounds of one aggregate, one at a time. A round decides some commands or messages in turn, and
-/// stores their decisions with one conditional write. After a conflict, the next round decides them again.
+/// Runs the rounds of one aggregate, one at a time. A round runs the handlers of a batch of commands or
+/// messages, and stores their decisions in one conditional write. After a conflict, the next round runs them
+/// again.
 /// </summary>
 internal sealed class Decider(StateCache cache, Progress progress, EngineServices services)
 {
@@ -36,7 +37,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         SingleRounds = Math.Max(SingleRounds - 1, 0);
         try
         {
-            // A handler without services has no effects, so the write's own check of its key is enough.
+            // A handler without services has no side effects, so it may run without a prior lookup of its
+            // idempotency key: the write checks the key.
             var looksUp = _hasMetUsedKey || services.Type.HasServices || works[0].IsAsync;
             var state = !looksUp && cache.Current is { } cached
                 ? cached
@@ -45,7 +47,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
 
             var batch = await DecideAsync(works, state, outcomes).ConfigureAwait(false);
 
-            // An exception counts only if its command is no retry, and its state was not outdated.
+            // Report a handler's exception only after checking that the command is not a retry and that the
+            // state was current.
             if (batch.HasFailures && !looksUp
                 && (!await LookUpAsync(works, state, outcomes).ConfigureAwait(false)
                     || batch.Works.Any(outcomes.Has)))
@@ -69,7 +72,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
         }
     }
 
-    // A disk stays full for long, and each quick retry would run the handler again. A message has a back-off.
+    // Fails a command instead of retrying it: a disk stays full for a long time, and each quick retry would
+    // run the handler again. Messages need no such rule, because they have a back-off.
     private static Failed OfFullDisk(Exception refusal) =>
         new(AggregateFailure.Unavailable, Outcome.ReasonOf(refusal));
 
@@ -96,7 +100,7 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
             spans?.Fail(e);
             if (e is not UnusableHistoryException) throw;
 
-            // A retry needs no state to get its stored outcome.
+            // Look up the keys anyway: a retried command can get its stored outcome without the state.
             outcomes.Add((await FindKeysAsync(works).ConfigureAwait(false)).Found);
             throw;
         }
@@ -164,7 +168,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
                 return new Unsuccessful(new InDoubt(Outcome.ReasonOf(e)));
             if (refusal.Kind != FailureKind.DiskReserved) return new Unsuccessful(services.OutcomeOf(e));
 
-            // A full disk refuses the write before its keys are checked, but a retry has its outcome.
+            // A full disk rejects the write before its keys are checked, so look them up: a retried command
+            // must still get its stored outcome.
             outcomes.Add((await FindKeysAsync(batch.Works).ConfigureAwait(false)).Found);
             return new Unsuccessful(
                 batch.Works.First() is WaitingRequest ? OfFullDisk(e) : services.OutcomeOf(e));

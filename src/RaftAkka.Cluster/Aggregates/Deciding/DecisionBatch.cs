@@ -6,7 +6,9 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>The proposals that share one write. Each has got the state after the one before.</summary>
+/// <summary>
+/// The proposals that share one write. Each starts from the state that the previous one produced.
+/// </summary>
 internal sealed class DecisionBatch(CommittedState before)
 {
     private readonly List<(Work Work, Proposal Proposal)> _all = new(1);
@@ -31,8 +33,8 @@ internal sealed class DecisionBatch(CommittedState before)
     public IEnumerable<Work> Works => _all.Select(one => one.Work);
 
     /// <summary>
-    /// Whether a message must stay out, because an earlier one of its sender has failed, or because an
-    /// earlier decision cancels or replaces it.
+    /// Whether a message must be left out of this batch, because an earlier message from its sender has
+    /// failed, or because an earlier decision cancels or replaces it.
     /// </summary>
     public bool Excludes(PendingMessage message) => _all.Exists(earlier => earlier.Proposal.Bytes is []
         ? (earlier.Work as PendingMessage)?.Sender == message.Sender
@@ -71,12 +73,15 @@ internal sealed class DecisionBatch(CommittedState before)
     }
 
     /// <summary>
-    /// The outcomes, once the journal has the decisions, and has confirmed the state before them.
+    /// The outcomes that apply once the journal has confirmed the initial state and stored the decisions.
     /// </summary>
     public IEnumerable<(Work, Outcome)> Proposed =>
         _all.Select(static one => (one.Work, one.Proposal.Outcome));
 
-    /// <summary>A handler that has thrown has no part in the write, so it does not fail with it.</summary>
+    /// <summary>
+    /// The work that is part of the write. Work whose handler threw is left out, so a failed write does not
+    /// affect it.
+    /// </summary>
     public IEnumerable<Work> Written =>
         _all.Where(static one => one.Proposal.Bytes is not []).Select(static one => one.Work);
 

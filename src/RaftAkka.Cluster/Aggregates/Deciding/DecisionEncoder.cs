@@ -11,8 +11,11 @@ using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>What a run of a handler would lead to, if the journal confirms the state that it got.</summary>
-/// <param name="Outcome">What its callers would hear.</param>
+/// <summary>
+/// The tentative result of a handler run. It takes effect if the journal confirms that the handler's state
+/// was current.
+/// </summary>
+/// <param name="Outcome">The outcome that its callers would get.</param>
 /// <param name="After">The state for the next handler.</param>
 internal record Proposal(Outcome Outcome, CommittedState After)
 {
@@ -39,14 +42,14 @@ internal sealed record ProposalWithHeaders(Outcome Outcome, CommittedState After
 }
 
 /// <summary>
-/// Turns the steps that a handler has returned into bytes. All that can be wrong with them throws here, where
-/// it fails only this decision.
+/// Serializes the steps that a handler has returned. Any error in the steps throws here, so that it fails
+/// only this decision and not the whole batch.
 /// </summary>
 internal readonly struct DecisionEncoder(
     string id, Aggregate aggregate, DateTimeOffset handlerTime, EngineServices services)
 {
-    // Lanes are left out above this size: each message names its lane, which must not make a decision too
-    // large.
+    // A decision above this size does not assign lanes to its messages, because the added lane names could
+    // push it over the size limit.
     private const int LanesBytesMax = JournalLimits.WriteBytesMax / 2;
 
     private readonly string _persistenceId = services.Type.PersistenceIdOf(id);
@@ -164,7 +167,8 @@ internal readonly struct DecisionEncoder(
     private AggregateType? TypeOf(StoredReminder reminder) =>
         services.Instance.Types.Values.FirstOrDefault(type => reminder.Queue == $"{type.Options.Region}/");
 
-    // Only aggregates pass headers on, and other recipients may run where nobody can read them.
+    // Adds headers only to messages for aggregates. Other recipients do not propagate headers, and may run in
+    // a process that cannot read them.
     private byte[] AddHeaders(byte[] encoded, ReadOnlySpan<byte> headers)
     {
         var edits = ReminderEdit.ReadAll(encoded);

@@ -16,7 +16,9 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>What all aggregates of one instance share. The simulator gives each copy its own.</summary>
+/// <summary>
+/// The services that all aggregates of one instance share. Each simulated instance has its own.
+/// </summary>
 internal sealed record InstanceServices(
     string SystemName, JournalClient Journal, InputValues Values, EventCodec Events, WorkScheduler Scheduler,
     ILoggingAdapter Log)
@@ -27,26 +29,30 @@ internal sealed record InstanceServices(
 
     public SoloGate Solos { get; } = new(Scheduler);
 
-    /// <summary>Paces the ticks of shards, copies and loads. Each load belongs to a busy id.</summary>
+    /// <summary>
+    /// Drives the periodic ticks of shards, copies and loads. Each load belongs to a busy id.
+    /// </summary>
     public TickTimer Ticks { get; } = new(Scheduler.Clock);
 
-    /// <summary>Null without real threads.</summary>
+    /// <summary>Null if the instance does not run on real threads.</summary>
     public FloodControl? Floods { get; init; }
 
     public LoadLimiter Loads { get; init; } = new(Scheduler, loadsMax: 32, isShortOfMemory: () => false);
 
     public required IReadOnlyDictionary<Type, AggregateType> Types { get; init; }
 
-    /// <summary>By default, neither the program nor an event adapter counts.</summary>
+    /// <summary>
+    /// Identifies the application's code. The default covers neither the entry assembly nor event adapters.
+    /// </summary>
     public ApplicationCode Code { get => field ??= new(Events.Payloads, Config.Empty, entry: null); init; }
 
     /// <summary>The time of handlers and reminders, which the test kit can set.</summary>
     public required Func<DateTimeOffset> Now { get; init; }
 
-    /// <summary>Whether the test kit sets that time. Messages then have neither limits nor jitter.</summary>
+    /// <summary>Whether the test kit sets <c>Now</c>. Messages then have neither limits nor jitter.</summary>
     public Func<bool> HasTestClock { get; init; } = static () => false;
 
-    /// <summary>Has the back-off of failed messages.</summary>
+    /// <summary>Provides the back-off of failed messages.</summary>
     public ReminderSettings Reminders { get => field ??= ReminderSettings.Read(Config.Empty); init; }
 
     public required Func<IEnumerable<ReminderChange>, byte[]> EncodeReminders { get; init; }
@@ -57,18 +63,21 @@ internal sealed record InstanceServices(
     public HeaderSource? Headers { get; init; }
 
     /// <summary>
-    /// True for each class that this instance delivers to, once the journal has taken a report about its
-    /// messages. That needs feature level 7, as lanes do.
+    /// Whether the journal supports lanes, for each class that this instance delivers to. It becomes true
+    /// once the journal accepts a report on the class's messages, because reports and lanes both need feature
+    /// level 7.
     /// </summary>
     public ConcurrentDictionary<AggregateType, bool> HasLanes { get; } = new();
 
-    /// <summary>Null unless that class limits that type of message.</summary>
+    /// <summary>The recipient class's limit for the message type; null if there is none.</summary>
     public Pace? PaceOf(AggregateType recipient, Type message) =>
         recipient.Options.Paces.GetValueOrDefault(message) is { } pace && !HasTestClock()
             ? pace with { RecipientTimeout = 2 * recipient.Options.HandlerTimeout.Ticks }
             : null;
 
-    /// <summary>Finds the recipient of a message, and throws if that cannot take it.</summary>
+    /// <summary>
+    /// Returns a message's recipient, and throws if the recipient cannot handle the message.
+    /// </summary>
     public Recipient RecipientOf(Type aggregate, string id, object message)
     {
         var target = Types.GetValueOrDefault(aggregate) ?? throw IAggregateRecipients.Lacks(aggregate);
@@ -120,11 +129,11 @@ internal sealed class EngineServices
 
     public WorkScheduler Scheduler => Instance.Scheduler;
 
-    /// <summary>Call it when a load or another read has failed. A retry would otherwise hide that.</summary>
+    /// <summary>Logs a failed load or other read, which a retry would otherwise hide.</summary>
     public void WarnOfFailedRead(string id, Exception failure)
     {
-        // The loader has already logged an unusable history, and the loop an abandoned round. A load that an
-        // erase has overtaken is no fault, and its retry succeeds.
+        // An unusable history is already logged by the loader, and an abandoned round by the loop. A load
+        // interrupted by an erase is not a fault, and its retry succeeds.
         if (failure is UnusableHistoryException or OperationCanceledException or LoadOvertakenException
             || Instance.IsStopping())
             return;
@@ -142,7 +151,9 @@ internal sealed class EngineServices
         return new Failed(AggregateFailure.Overloaded, reason);
     }
 
-    /// <summary>Judges the failure of a load, a read, or a write that is surely not applied.</summary>
+    /// <summary>
+    /// Classifies the failure of a load, a read, or a write that was certainly not applied.
+    /// </summary>
     public Outcome OutcomeOf(Exception failure)
     {
         var isLasting = failure is UnusableHistoryException or NotPermittedException
@@ -151,7 +162,7 @@ internal sealed class EngineServices
         if (ReleaseRefusedException.HasCaused(failure))
             return new Failed(AggregateFailure.Unavailable, reason);
 
-        // The client of an instance that stops refuses all calls for good, but another instance takes over.
+        // During shutdown the client reports permanent failures, but a retry can succeed on another instance.
         return isLasting && !Instance.IsStopping()
             ? new Failed(AggregateFailure.Faulted, reason)
             : new Postponed(reason);

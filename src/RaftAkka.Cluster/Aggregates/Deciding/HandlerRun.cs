@@ -107,7 +107,9 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
                 .FirstOrDefault(own => own is not null) ?? sender
             : null;
 
-    /// <summary>Cancels the token. Its callbacks are the application's, so they run elsewhere.</summary>
+    /// <summary>
+    /// Cancels the token on the scheduler, because its callbacks run the application's code.
+    /// </summary>
     public void Cancel() => services.Scheduler.Post(() =>
     {
         try
@@ -169,7 +171,7 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
 
     private Outcome FailureOf(Exception cause, object? input)
     {
-        // An instance that stops disposes the services of its handlers.
+        // During shutdown the handler's services are disposed, so a failure then only postpones the work.
         var reason = Outcome.ReasonOf(cause);
         if (services.Instance.IsStopping()) return new Postponed(reason);
 
@@ -177,7 +179,8 @@ internal sealed class HandlerRun(string id, Work work, EngineServices services) 
             ? (AggregateFailure.Faulted, $"Its handling has thrown {cause.GetType().Name}")
             : (AggregateFailure.Invalid, "The instance with the aggregate cannot read it");
 
-        // A caller only sends what its own release has a handler for.
+        // A caller sends only inputs that its own release handles, so a missing handler means another
+        // release.
         return new Failed(failure, $"{fact}: {reason}")
         {
             Cause = cause,

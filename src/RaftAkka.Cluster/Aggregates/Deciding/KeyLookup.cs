@@ -6,7 +6,9 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
-/// <summary>Finds the outcomes of the commands whose keys are used, without their handlers.</summary>
+/// <summary>
+/// Looks up the stored outcomes of commands whose idempotency keys are already used. It runs no handlers.
+/// </summary>
 internal static class KeyLookup
 {
     private static readonly Failed OfEntity = new(
@@ -52,7 +54,8 @@ internal static class KeyLookup
                     found.Add((command, outcome));
             open.RemoveRange(0, status.Keys.Count);
 
-            // The outcomes stay in memory until the round ends, and no budget counts them.
+            // Limit the bytes read: the outcomes stay in memory until the round ends, and no budget covers
+            // them.
             bytes += status.Keys.Sum(static used => used?.Outcome?.Length ?? 0);
             if (open is [] || bytes > JournalLimits.WriteBytesMax)
             {

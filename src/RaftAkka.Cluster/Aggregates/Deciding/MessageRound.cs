@@ -7,17 +7,17 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
-/// Reads the oldest pending messages of some senders for one round. Later messages have higher keys, so those
-/// stay the oldest for as long as they are pending, and the write checks that.
+/// Reads the oldest pending messages of some senders for one round. Later messages have higher keys, so the
+/// messages read stay the oldest while they are pending, and the write checks that they still are.
 /// </summary>
 /// <param name="cache">The aggregate's state.</param>
 /// <param name="senders">The senders whose messages may run.</param>
 /// <param name="services">The services of the aggregate's class.</param>
-/// <param name="notify">Gives a sender back to the shard, after the round has ended.</param>
+/// <param name="notify">Queues a sender at the shard again, after the round has ended.</param>
 internal sealed class MessageRound(
     StateCache cache, List<DueSender> senders, EngineServices services, Action<string, DueSender> notify)
 {
-    /// <summary>Each sender takes a query, whose answer may have 128 KiB.</summary>
+    /// <summary>Limited because each sender needs a query, whose result may be up to 128 KiB.</summary>
     public const int SendersMax = 32;
 
     /// <summary>
@@ -45,7 +45,8 @@ internal sealed class MessageRound(
         var began = services.Scheduler.Now;
         await services.Reports.Of(cache.Id).ConfigureAwait(false);
 
-        // The state is older than the list, so its confirmation shows that no rival has handled a message.
+        // Load the state before reading the messages. If the journal later confirms that state, no other
+        // instance has handled any of them.
         await LoadAsync().ConfigureAwait(false);
         _countMaxOfEach = countMax / senders.Count;
         var reads = senders.ConvertAll(ReadAsync);
@@ -72,7 +73,7 @@ internal sealed class MessageRound(
             : await decider.RunAsync([.. messages]).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the senders that have more to the queue. Call it under the shard's lock.</summary>
+    /// <summary>Requeues the senders that have more messages. Call it under the shard's lock.</summary>
     public void Settle(SenderQueue queue, RoundOutcomes outcomes)
     {
         foreach (var (sender, messages) in Enumerable.Reverse(_pending))
@@ -86,7 +87,7 @@ internal sealed class MessageRound(
             var next = messages.ElementAtOrDefault(handled.Count);
             if (next is not null && outcomes.Of(next) is Failed failed)
             {
-                // A notice that came during the failed run would retry the message without a back-off.
+                // Remove the sender, or a notice that arrived during the run would retry without a back-off.
                 queue.Remove(next.Sender);
                 _runs.OnFailed(next, failed);
             }

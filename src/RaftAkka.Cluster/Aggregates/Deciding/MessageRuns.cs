@@ -93,7 +93,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
         services.FailingMessages.Remove(message.Stored);
         if (ending is not AfterErase.Parked(var erases))
         {
-            // The count tells the journal that the recipient is erased, which makes a purge due.
+            // Count = 1 tells the journal that the recipient is erased, so that a purge is needed.
             End(message, new(MessageAction.Drop, message.Stored) { Count = 1 });
             services.Metrics.OnMessage(failure: null);
             return;
@@ -156,7 +156,7 @@ internal sealed class MessageRuns(string id, EngineServices services)
         return begun.Run;
     }
 
-    // The jitter keeps messages that have failed together from coming back together.
+    // Adds jitter, so that messages that failed together are not retried together.
     private long BackoffAfter(int failures)
     {
         var max = Math.Min(Instance.Reminders.MaxBackoff.Ticks, DelayMax.Ticks);

@@ -22,7 +22,7 @@ internal sealed class RequestQueue(string id, EngineServices services)
     /// <summary>The requests of the open round.</summary>
     public IEnumerable<Work> Taken => _all.Where(static request => request.IsTaken);
 
-    /// <summary>Adds an attempt, lets it join an equal request, or refuses it as overload.</summary>
+    /// <summary>Queues an attempt, merges it with a duplicate request, or refuses it as overload.</summary>
     public void Add(AggregateRequest request, TypedBytes body, Action<AggregateReply> reply)
     {
         var equal = FindEqual(request, body);
@@ -44,8 +44,8 @@ internal sealed class RequestQueue(string id, EngineServices services)
     }
 
     /// <summary>
-    /// Takes the first requests that can share a round. A handler that awaits gets a round of its own: it
-    /// must not hold back earlier commands, nor act on a state that may never be stored.
+    /// Takes the first requests that can share a round. An asynchronous handler gets a round of its own, so
+    /// that it neither delays earlier commands nor acts on a state that may never be stored.
     /// </summary>
     public List<Work> Take(int countMax)
     {
@@ -75,7 +75,8 @@ internal sealed class RequestQueue(string id, EngineServices services)
         var now = services.Scheduler.Now;
         Finish(request => !request.IsTaken && request.Deadline <= now ? TooLate : null);
 
-        // Retries keep joining a round that does not end. The first caller stands for the request's bytes.
+        // Drop expired duplicate callers, or retries would pile up while a round hangs. Keep the first
+        // caller: the request's bytes are charged to it.
         foreach (var request in _all)
         {
             while (request.Callers is [_, var joined, ..] && joined.Deadline <= now)
@@ -86,7 +87,7 @@ internal sealed class RequestQueue(string id, EngineServices services)
         }
     }
 
-    /// <summary>Replies to the requests for which a function has an outcome, and removes them.</summary>
+    /// <summary>Replies to and removes each request for which <c>outcomeOf</c> returns an outcome.</summary>
     public void Finish(Func<WaitingRequest, Outcome?> outcomeOf)
     {
         var kept = 0;

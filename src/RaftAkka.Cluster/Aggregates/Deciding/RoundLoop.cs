@@ -6,7 +6,7 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>
 /// Runs rounds, one at a time, while requests wait. Call its members under the shard's lock; the rounds run
-/// outside it. A handler cannot be ended, so the loop abandons an overdue round, and goes on without it.
+/// outside it. A handler cannot be aborted, so the loop abandons an overdue round and continues.
 /// </summary>
 internal abstract class RoundLoop(StateCache cache, EngineServices services, Lock gate, Action onIdle)
 {
@@ -42,14 +42,16 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         Requests.DropExpired();
         if (Handler is not { IsOverdue: true } overdue) return;
 
-        // The abandoned round still has the other requests, so their callers send them again.
+        // The abandoned round still references its other requests, so tell their callers to resend them.
         var failure = overdue.TimeOut();
         Abandon();
         Settle(new RoundOutcomes().Add(overdue.Work, failure).Add(Requests.Taken, BesideHang));
         StartIfIdle();
     }
 
-    /// <summary>Lets the open round end, and sends all other requests back to their callers.</summary>
+    /// <summary>
+    /// Lets the running round finish, and tells the callers of all other requests to retry.
+    /// </summary>
     public void Drain()
     {
         _isDraining = true;
@@ -66,7 +68,9 @@ internal abstract class RoundLoop(StateCache cache, EngineServices services, Loc
         Requests.Finish(_ => outcome);
     }
 
-    /// <returns>The round, which never throws; null if all that waited has expired.</returns>
+    /// <returns>
+    /// A function that runs the round and never throws; null if all waiting work has expired.
+    /// </returns>
     protected abstract Func<ValueTask<RoundOutcomes>>? TakeRound(Progress progress);
 
     protected virtual void SettleMessages(RoundOutcomes outcomes)

@@ -4,7 +4,7 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates.Deciding;
 
 /// <summary>One sender with due messages, or one due reminder.</summary>
-/// <param name="Prefix">Begins the keys of its messages.</param>
+/// <param name="Prefix">The key prefix of its messages.</param>
 /// <param name="First">The notice with the lowest key, which may be that of a failed message.</param>
 /// <param name="LastKey">The highest key among its notices.</param>
 /// <param name="Since">When the first notice arrived.</param>
@@ -16,7 +16,10 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
     /// <summary>Whether this instance has just handled this sender's previous message.</summary>
     public bool WasServed { get; init; }
 
-    /// <summary>The messages behind a blocked one must not wait for the end of their own back-off.</summary>
+    /// <summary>
+    /// Marks the sender as served. If the handled message had blocked later ones, they all become due now,
+    /// without waiting for their own back-off.
+    /// </summary>
     public DueSender AfterRun(bool hasBlocked) =>
         this with { WasServed = true, LastKey = hasBlocked ? Prefix + char.MaxValue : LastKey };
 
@@ -33,7 +36,7 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
         LastKey = string.CompareOrdinal(later.LastKey, LastKey) > 0 ? later.LastKey : LastKey,
     };
 
-    // A notice that keeps a back-off must not replace one that ends it.
+    // For the same key, a notice that keeps the back-off must not replace a notice that ends it.
     private static DueNotice FirstOf(DueNotice earlier, DueNotice later) =>
         string.CompareOrdinal(later.Key, earlier.Key) switch
         {
@@ -49,7 +52,7 @@ internal sealed record DueSender(string Prefix, DueNotice First, string LastKey,
 /// </summary>
 internal sealed class SenderQueue
 {
-    /// <summary>A notice beyond this is dropped, and comes again after its back-off.</summary>
+    /// <summary>A notice from a further sender is dropped, and is redelivered after its back-off.</summary>
     public const int SendersMax = 5_000;
 
     private readonly LinkedList<DueSender> _order = [];
@@ -65,7 +68,9 @@ internal sealed class SenderQueue
         else if (_order.Count < SendersMax) _byPrefix[sender.Prefix] = _order.AddLast(sender);
     }
 
-    /// <summary>Returns a sender after a round: to the end if it has had its turn.</summary>
+    /// <summary>
+    /// Requeues a sender after a round: at the back if it was served, otherwise at the front.
+    /// </summary>
     public void Return(DueSender sender, bool wasServed)
     {
         if (Remove(sender.Prefix) is { } later) sender = sender.Join(later);

@@ -14,7 +14,8 @@ namespace RaftAkka.Cluster.Aggregates.Deciding;
 /// </summary>
 internal sealed class StateCache(string id, CommittedState? cached, EngineServices services)
 {
-    // A semaphore would continue on the thread pool, which the simulator does not control.
+    // A queue instead of a semaphore, which would continue on the thread pool, outside the simulator's
+    // control.
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private volatile CommittedState? _current = cached;
 
@@ -25,7 +26,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
     private bool _hasCaller;
     private bool _isChanging;
 
-    // A later load follows a conflict, an erase or a failure, which the local replica may not show yet.
+    // Only the first load may use the local replica. A later load follows a conflict, an erase or a failure,
+    // which the replica may not show yet.
     private bool _mayLoadLocally = cached is null;
 
     public string Id => id;
@@ -118,7 +120,8 @@ internal sealed class StateCache(string id, CommittedState? cached, EngineServic
         }
     }
 
-    // The id is gone, so a failure here must not fail the decision. The next erase or purge does the rest.
+    // The id is already erased, so a failure here must not fail the decision. The next erase or purge
+    // finishes the cleanup.
     private async Task FinishEraseAsync()
     {
         (_current, _outdated) = (null, null);

@@ -29,15 +29,18 @@ internal abstract class Work(InputKind kind, ActivityContext trace, TimeSpan arr
     /// <summary>Whether its handler awaits.</summary>
     public abstract bool IsAsync { get; }
 
-    /// <summary>What <see cref="HeaderCodec"/> has written; empty without headers.</summary>
+    /// <summary>The headers as encoded by <see cref="HeaderCodec"/>; empty without headers.</summary>
     public virtual ReadOnlySpan<byte> Headers => [];
 
-    /// <summary>The handler's argument. A handler may change it, so no two runs share one.</summary>
+    /// <summary>The handler's argument. A handler may mutate it, so each run gets its own object.</summary>
     public abstract object ReadInput();
 
     public abstract DecisionCause CauseWith(Outcome outcome);
 
-    /// <summary>The key to pass on. Other services store it, so its bytes are a format.</summary>
+    /// <summary>
+    /// The idempotency key that the handler passes to other services. They store it, so it must be stable
+    /// across releases.
+    /// </summary>
     /// <param name="persistenceId">The aggregate's persistence id.</param>
     /// <param name="erases">How often that id was erased.</param>
     public abstract string KeyFor(string persistenceId, long erases);
@@ -76,7 +79,7 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
     /// <summary>The latest deadline of its callers.</summary>
     public TimeSpan Deadline { get; set; } = first.Deadline;
 
-    /// <summary>Whether a round has it now.</summary>
+    /// <summary>Whether it is part of the running round.</summary>
     public bool IsTaken { get; set; }
 
     public List<Caller> Callers { get; } = new(1);
@@ -87,8 +90,9 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
         Key, Values.Fingerprint.FirstHash(Fingerprint),
         outcome.Encode(new OutcomeTail([.. Values.Fingerprint.SecondHash(Fingerprint)], CallerHashes)));
 
-    // A call can begin again with a later expiry after its handler has run, so only the key's kind counts.
-    // Without an erase, the hash is that of release 0.8.0, so a retry gets the same key across an upgrade.
+    // Hash only whether the key has an expiry, because a call can restart with a later expiry after its
+    // handler has run. Without an erase, the hash is the same as in release 0.8.0, so a retry gets the same
+    // key across an upgrade.
     public override string KeyFor(string persistenceId, long erases) => HashOf(persistenceId, fields =>
     {
         fields.Text(Key.Text).Number(Key.Expiry is null ? 0 : 1);
@@ -98,8 +102,8 @@ internal sealed class WaitingRequest(AggregateRequest first, TypedBytes body, En
 
 /// <summary>One call that waits for a request's outcome.</summary>
 /// <param name="CallId">The call's id.</param>
-/// <param name="Reply">Returns at once.</param>
-/// <param name="Bytes">What it has taken from the <see cref="RequestBudget"/>.</param>
+/// <param name="Reply">Sends the reply, without blocking.</param>
+/// <param name="Bytes">The bytes charged to the <see cref="RequestBudget"/> for this call.</param>
 /// <param name="Deadline">When it stops waiting.</param>
 /// <param name="Attempts">How many of its attempts have arrived.</param>
 internal readonly record struct Caller(
@@ -164,7 +168,7 @@ internal sealed class PendingMessage : Work
 
     public override ActivityContext Trace => _ownTrace?.Value ?? base.Trace;
 
-    /// <summary>The same for the messages that must keep their order.</summary>
+    /// <summary>The key prefix, which is shared by messages that must stay in order.</summary>
     public string Sender => field ??= MessageKeys.PrefixOf(Stored.Key);
 
     public override string Name { get; }
@@ -181,8 +185,8 @@ internal sealed class PendingMessage : Work
     }
 
     /// <summary>
-    /// The due time, if a claim has seen it pass. A message can also run unclaimed, behind an earlier one of
-    /// its sender, and its due time is then no evidence.
+    /// The due time, if a claim has confirmed that it has passed; otherwise null. A message can also run
+    /// unclaimed, after an earlier one from its sender, and its due time may then still be in the future.
     /// </summary>
     public DateTimeOffset? PassedDue => Stored.Attempts > 0 || !MessageKeys.IsMessage(Stored.Key)
         ? new DateTimeOffset(Stored.Due, TimeSpan.Zero)
@@ -203,7 +207,7 @@ internal sealed class PendingMessage : Work
     public override DecisionCause CauseWith(Outcome outcome) =>
         new HandledMessage(new(Stored.Recipient, Stored.Key) { Token = Stored.Token, Due = Stored.Due });
 
-    // A message can outlast an erase of its recipient, and must then keep its key.
+    // Ignores the erase count, because a message can survive an erase of its recipient and must keep its key.
     public override string KeyFor(string persistenceId, long erases) =>
         Stored.Identity?.ToString("x32", null)
         ?? HashOf(persistenceId, fields => fields.Number(Stored.Token).Number(Stored.Due));

@@ -9,12 +9,12 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates.Delivering;
 
 /// <summary>
-/// Tells the aggregates of one class that messages or reminders are due. A notice holds no message, and an
-/// aggregate merges those of one sender. So unhandled messages take little memory, and claims never wait for
-/// a load or a handler.
+/// Notifies the aggregates of one class that messages or reminders are due. A notice does not contain the
+/// message, and an aggregate merges the notices of one sender. So unhandled messages use little memory, and
+/// claims never wait for a load or a handler.
 /// </summary>
-/// <param name="services">Those of the class at this instance.</param>
-/// <param name="route">Takes the notices.</param>
+/// <param name="services">The services of the class at this instance.</param>
+/// <param name="route">Routes the notices to their shards.</param>
 /// <param name="store">The journal, and the clock for all waits.</param>
 /// <param name="settings">The rate and the back-off.</param>
 internal sealed class AggregateDelivery(

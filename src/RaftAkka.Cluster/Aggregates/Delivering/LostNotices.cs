@@ -7,17 +7,18 @@ using RaftAkka.Persistence.Reminders;
 namespace RaftAkka.Cluster.Aggregates.Delivering;
 
 /// <summary>
-/// When an instance goes silent, its own claims are lost, and so are the notices to its shards. Those
-/// messages would wait for their back-off. This finds the recent claims of all instances that are still
-/// pending, and sends their notices again. Thread-safe.
+/// When an instance stops responding, its claims are lost, and so are the notices sent to its shards. The
+/// affected messages would wait for their back-off. So this class finds the recently claimed messages of all
+/// instances that are still pending, and resends their notices. Thread-safe.
 /// </summary>
 internal sealed class LostNotices(
     AggregateDelivery delivery, EngineServices services, ReminderStore store, ReminderSettings settings)
 {
-    // A silence is noticed well within this time.
+    // The minimum look-back period. An unresponsive instance is detected well within this time.
     private static readonly TimeSpan RecentMin = TimeSpan.FromSeconds(3);
 
-    // After a long silence, an older claim may be lost, too. One that is due so soon can wait.
+    // Look back further, because a long outage can lose older claims too. Skip only messages that are due
+    // again within this time.
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -62,13 +63,14 @@ internal sealed class LostNotices(
         }
     }
 
-    // A reminder only runs with a notice that also ends its back-off.
+    // A reminder runs only on a notice that ends its back-off, so first check that it has not failed.
     private async Task NotifyUnlessFailedAsync(StoredReminder reminder)
     {
         if (!await delivery.AwaitsRetryAsync(reminder).ConfigureAwait(false)) delivery.Notify(reminder);
     }
 
-    // A first claim puts the next attempt one back-off ahead of the earlier of two clocks.
+    // Finds claims by due time: a first claim sets it to MinBackoff after the earlier of the instance's and
+    // the journal's clocks.
     private async Task SendAsync()
     {
         var next = Math.Min(store.Now.UtcTicks, store.JournalClock.Ticks ?? long.MaxValue)

@@ -16,7 +16,8 @@ internal sealed record MessageFailure(string Name, string Reason, string Text, E
 /// <summary>Describes failed messages and reminders for the health check and the page. Thread-safe.</summary>
 internal sealed class FailingMessages(JournalClient journal)
 {
-    // The check names only one, and a forgotten one returns with its next failure.
+    // Clearing at this limit is harmless: the health check reports only one message, and a forgotten message
+    // is added again at its next failure.
     private const int CountMax = 2_000;
     private const int ChecksMax = 20;
 
@@ -27,7 +28,8 @@ internal sealed class FailingMessages(JournalClient journal)
     {
         if (_all.Count >= CountMax) _all.Clear();
 
-        // An exception may hold much of the application's memory, and only the oldest ones are shown.
+        // Keep exceptions only for the first few messages: an exception may hold much of the application's
+        // memory, and only the oldest messages are shown.
         var id = (message.Token, message.Due);
         var keepsCause = _all.TryGetValue(id, out var last) && last.Failure.Cause is not null;
         _all[id] =
@@ -36,7 +38,7 @@ internal sealed class FailingMessages(JournalClient journal)
 
     public void Remove(StoredReminder message) => _all.TryRemove((message.Token, message.Due), out _);
 
-    /// <summary>Describes the oldest that is still pending; null if there is none.</summary>
+    /// <summary>Describes the oldest failing message that is still pending; null if there is none.</summary>
     public async Task<string?> FindPendingAsync(CancellationToken token) =>
         await ListPendingAsync(token).Select(one => one.Failure.Text).FirstOrDefaultAsync(token)
             .ConfigureAwait(false);

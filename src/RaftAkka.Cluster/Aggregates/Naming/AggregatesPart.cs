@@ -5,8 +5,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster.Aggregates.Naming;
 
 /// <summary>
-/// Refuses a release whose aggregate names would hide stored data. A difference from the catalog is not
-/// enough: each refusal names an id or a message that exists in the journal.
+/// Refuses a release whose aggregate names would make stored data unreachable. A difference from the catalog
+/// alone causes no refusal: each refusal cites an id or a message that exists in the journal.
 /// </summary>
 /// <param name="today">The aggregates of this release.</param>
 /// <param name="stored">Looks up stored data in the journal.</param>
@@ -35,8 +35,8 @@ internal sealed class AggregatesPart(
 
     private static string Quote(string stored) => $"\"{MessageText.Line(stored)}\"";
 
-    // The earlier entries of the same aggregate, the latest first. A match by state type only counts if no
-    // other current class succeeds that entry.
+    // Finds the earlier catalog entries of the same aggregate, latest first. A match by state type counts
+    // only if no other current class is that entry's successor.
     private List<AggregateEntry> FindEarlier(AggregateEntry own, List<AggregateEntry> ran) =>
     [
         .. ran.Where(one => one.System == own.System).Where(one => one.Class == own.Class
@@ -72,8 +72,8 @@ internal sealed class AggregatesPart(
         return null;
     }
 
-    // If the class, the state and the name have all changed, only the events identify the aggregate. They are
-    // no evidence if another aggregate applies them too, or if the new one has ids already.
+    // If the class, the state and the name have all changed, only the events identify a renamed aggregate.
+    // They prove nothing if another aggregate applies them too, or if the new aggregate already has ids.
     private async Task<Conflict?> FindLeftIdsAsync(
         AggregateEntry own, List<AggregateEntry> ran, CancellationToken token)
     {

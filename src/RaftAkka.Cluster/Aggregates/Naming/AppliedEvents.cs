@@ -4,7 +4,9 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Naming;
 
-/// <summary>Reads from the code of an aggregate's <c>Apply</c> which classes are its events.</summary>
+/// <summary>
+/// Inspects the IL of an aggregate's <c>Apply</c> to find out which classes are its events.
+/// </summary>
 internal static class AppliedEvents
 {
     /// <summary>

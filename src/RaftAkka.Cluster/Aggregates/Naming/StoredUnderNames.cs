@@ -9,7 +9,7 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Naming;
 
 /// <summary>
-/// Finds what the journal has under a prefix or a region. It caches each answer for three reasons: a refused
+/// Finds what the journal stores under an id prefix or a region. It caches each result, because a refused
 /// instance keeps asking, a search may read all ids, and a queue in use is sometimes empty.
 /// </summary>
 internal sealed class StoredUnderNames(JournalClient journal)
@@ -22,7 +22,7 @@ internal sealed class StoredUnderNames(JournalClient journal)
     private readonly Dictionary<(string Question, string Name), string?> _answers = [];
 
     /// <summary>
-    /// Finds a persistence id that has the prefix, and none of the longer prefixes among the others.
+    /// Finds a persistence id that starts with the prefix, but not with a longer prefix in <c>others</c>.
     /// </summary>
     public Task<string?> FindIdAsync(string prefix, IEnumerable<string> others, CancellationToken token) =>
         AskOnceAsync(nameof(FindIdAsync), prefix, IdsAsync(prefix, others, token), token);

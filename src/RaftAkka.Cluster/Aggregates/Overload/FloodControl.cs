@@ -4,32 +4,33 @@ using RaftAkka.Dispatch;
 namespace RaftAkka.Cluster.Aggregates.Overload;
 
 /// <summary>
-/// Keeps accepted calls going while a process refuses a flood of others. An aggregate and the journal's
-/// machine each work on one thread. They would wait behind the flood in the pool's queue, and then share the
-/// cores with all <see cref="SpareThreads"/>. Thread-safe.
+/// Keeps accepted calls moving while the process refuses a flood of other calls. An aggregate and the
+/// journal's state machine are each single-threaded. Without this class, they would wait behind the flood in
+/// the thread pool's queue, and compete for the cores with all <see cref="SpareThreads"/>. Thread-safe.
 /// </summary>
 /// <param name="ahead">Runs work ahead of the pool's queue.</param>
-/// <param name="pause">Blocks for one step.</param>
-/// <param name="restThreads">Lets few of the pool's threads run.</param>
+/// <param name="pause">Blocks for one step, which is the interval at which refusals are counted.</param>
+/// <param name="restThreads">Limits the pool to a few running threads.</param>
 /// <param name="wakeThreads">
-/// Undoes that. .NET ignores it while a thread of the pool blocks for a task, and then adds threads at its
-/// own pace.
+/// Lifts that limit. .NET ignores the call while a pool thread is blocked on a task, and then adds threads at
+/// its own pace.
 /// </param>
 internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThreads, Action wakeThreads)
     : IThreadPoolWorkItem
 {
-    /// <summary>So many refusals in one step are a flood.</summary>
+    /// <summary>The number of refusals in one step that counts as a flood.</summary>
     public const int RefusalsMin = 100;
 
     /// <summary>
-    /// A flood ends after so many steps in a row with fewer refusals, such as when the few threads block. One
-    /// is not enough, because a garbage collection or a batch of accepted work can fill a step.
+    /// A flood ends after this many consecutive steps with fewer refusals, e.g. when the few running threads
+    /// block. One step is not enough, because a garbage collection or a batch of accepted work can fill a
+    /// step.
     /// </summary>
     public const int CalmSteps = 4;
 
     /// <summary>
-    /// All threads run in the last two of so many flooded steps. Handlers that block briefly are slow on few
-    /// threads, and the refusals that this causes would otherwise never end.
+    /// In each cycle of this many flooded steps, the last two run on all threads. Handlers that block briefly
+    /// are slow on few threads, and the refusals that this causes would otherwise never end.
     /// </summary>
     public const int Cycle = 16;
 
@@ -39,12 +40,12 @@ internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThre
     private long _refusals;
     private volatile bool _isFlooded;
 
-    // Handlers may block, so they do not get the relief threads of Raft's own work.
+    // Uses its own PoolWork: handlers may block, so they must not occupy the relief threads for Raft's work.
     public static FloodControl Shared { get; } = new(
         new PoolWork(static (work, preferLocal) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal)),
         static () => Thread.Sleep(250), SpareThreads.Rest, SpareThreads.Wake);
 
-    /// <summary>Runs the work of aggregates on .NET's pool, and ahead of a flood.</summary>
+    /// <summary>Runs the work of aggregates on .NET's thread pool, with priority during a flood.</summary>
     public static WorkScheduler Scheduler { get; } = new(TimeProvider.System, Shared.Post, Random.Shared);
 
     public void OnRefusal()
@@ -52,7 +53,9 @@ internal sealed class FloodControl(PoolWork ahead, Action pause, Action restThre
         if (Interlocked.Increment(ref _refusals) % RefusalsMin == 0) _watcher.TryRun(this);
     }
 
-    /// <summary>Runs an action later. A thread of the pool takes its own work before new requests.</summary>
+    /// <summary>
+    /// Queues an action. On a pool thread it goes to the local queue, which runs before new requests.
+    /// </summary>
     public void Post(Action action)
     {
         if (_isFlooded && !Thread.CurrentThread.IsThreadPoolThread) ahead.Run(action);

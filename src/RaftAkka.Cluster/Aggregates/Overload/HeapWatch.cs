@@ -1,7 +1,7 @@
 namespace RaftAkka.Cluster.Aggregates.Overload;
 
-/// <summary>Tells whether memory is short, and when to drop idle aggregates for that. Thread-safe.</summary>
-/// <param name="dropIdle">Drops the older half of the idle aggregates. It must return at once.</param>
+/// <summary>Detects memory pressure, and drops idle aggregates to relieve it. Thread-safe.</summary>
+/// <param name="dropIdle">Drops the older half of the idle aggregates. It must not block.</param>
 internal sealed class HeapWatch(Action dropIdle)
 {
     // The rest is for the young generation, open requests, and the collector's own work.
@@ -10,7 +10,7 @@ internal sealed class HeapWatch(Action dropIdle)
     // Large states can fill the heap between two full collections, so its present size counts too.
     private const double PresentShareMax = 0.75;
 
-    // While memory is short, idle aggregates are dropped each time that this share has been allocated.
+    // While memory is short, idle aggregates are dropped whenever this share of the limit has been allocated.
     private const double ShareBetweenDrops = 0.125;
 
     private long _allocatedAtDrop;
@@ -37,8 +37,9 @@ internal sealed class HeapWatch(Action dropIdle)
     }
 
     /// <summary>
-    /// After any other collection, the heap's size includes all old garbage. Requests that wait in an
-    /// overload leave much of that, and dropping aggregates would only add their loads to the overload.
+    /// Returns the last full collection, because after any other the heap size includes all old garbage.
+    /// Requests that wait during an overload leave much of that, and dropping aggregates because of it would
+    /// only add their reloads to the overload.
     /// </summary>
     public static GCMemoryInfo LastFullCollection()
     {

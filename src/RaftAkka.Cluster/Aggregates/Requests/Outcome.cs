@@ -5,8 +5,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster.Aggregates.Requests;
 
 /// <summary>
-/// How an attempt has ended. Its bytes travel between instances, and the journal stores those of
-/// <see cref="Answered"/> and <see cref="Refused"/> with a key.
+/// The result of an attempt. It is serialized between instances, and the journal stores
+/// <see cref="Answered"/> and <see cref="Refused"/> with the idempotency key.
 /// </summary>
 internal abstract record Outcome
 {
@@ -77,24 +77,26 @@ internal sealed record Answered(TypedBytes Answer) : Outcome;
 /// <summary>The handler's refusal is stored.</summary>
 internal sealed record Refused(string Code, string Reason) : Outcome;
 
-/// <summary>The same command has changed something, longer ago than its answer was kept.</summary>
+/// <summary>The same command has already taken effect, but its stored answer has expired.</summary>
 internal sealed record AnswerExpired : Outcome;
 
-/// <summary>This attempt has stored nothing, and the library makes no other.</summary>
+/// <summary>This attempt has stored nothing, and the library does not retry.</summary>
 internal sealed record Failed(AggregateFailure Failure, string Reason) : Outcome
 {
-    /// <summary>For the log of the aggregate's instance.</summary>
+    /// <summary>The exception, for logging on the instance that runs the aggregate.</summary>
     public Exception? Cause { get; init; }
 
-    /// <summary>Whether the caller's release would have handled it.</summary>
+    /// <summary>Whether the caller's release could have handled the input.</summary>
     public bool IsOfOtherRelease { get; init; }
 }
 
 /// <summary>This attempt has stored nothing, and another may succeed.</summary>
 internal sealed record Postponed(string Reason) : Outcome;
 
-/// <summary>This attempt may be stored, now or later. Another can find out.</summary>
+/// <summary>This attempt may have been stored, or may still be. A retry can find out.</summary>
 internal sealed record InDoubt(string Reason) : Outcome;
 
-/// <summary>The journal has forgotten all generated keys up to a time, this one among them.</summary>
+/// <summary>
+/// The journal has discarded all generated keys that expire by <c>Through</c>, including this one.
+/// </summary>
 internal sealed record KeyExpired(long Through) : Outcome;

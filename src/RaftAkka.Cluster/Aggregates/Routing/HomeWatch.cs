@@ -49,7 +49,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // Without a home, each probe waits in the region's buffer. Another is only needed if Akka drops that one.
     private const int BufferedProbeInterval = 100;
 
-    // An instance gives its handlers 8 s to end before their shard moves.
+    // How long a shard move may take. An instance gives its handlers 8 s to end before their shard moves.
     private const int MoveTicks = 180;
 
     // Between its two homes, a moving shard runs nowhere. If the gap lasts longer than this, the move counts
@@ -72,7 +72,7 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
     // The ticks since the oldest unanswered probe; null without one. A reply to a call does not reset it.
     private int? _probeAge;
 
-    // Only the answer to a probe changes it, so it is constant outside Answering.
+    // The probe timeout. Only a probe's answer changes it, so it is constant outside Answering.
     private int _timeoutTicks = TimeoutTicksMin;
 
     // The home's instance in Closed, its shard's actor in Untold, and null in every other state.
@@ -114,7 +114,9 @@ internal sealed class HomeWatch(int shard, IShardNetwork network)
 
     public void OnProbeAnswered() => Volatile.Write(ref _hasProbeAnswer, true);
 
-    /// <summary>A notice has no reply, so only a probe shows that the home is alive.</summary>
+    /// <summary>
+    /// Requests a probe, because a notice gets no reply that would show that the home is alive.
+    /// </summary>
     public void OnNotice() => _needsProbe = true;
 
     /// <summary>Asks for a probe although no call waits, unless the home has never answered.</summary>

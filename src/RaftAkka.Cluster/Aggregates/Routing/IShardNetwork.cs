@@ -8,7 +8,7 @@ internal abstract record ShardHome;
 /// <summary>Akka sends the shard's messages to an instance whose connection is open.</summary>
 internal sealed record ConnectedHome(string Instance) : ShardHome;
 
-/// <summary>The shard runs at no instance but one whose connection has closed.</summary>
+/// <summary>No connected instance runs the shard, and the connection to <c>Instance</c> has closed.</summary>
 internal sealed record ClosedHome(string Instance) : ShardHome;
 
 /// <summary>
@@ -44,17 +44,19 @@ internal interface IShardNetwork
     /// <summary>False while a probe would delay the stop of this instance.</summary>
     bool CanProbe { get; }
 
-    /// <summary>Sends to a shard's home, or else to the stand-in at an instance.</summary>
+    /// <summary>Sends to the stand-in if one is given, otherwise to the shard's home.</summary>
     void Send(int shard, AggregateRequest request, string? standIn);
 
     /// <inheritdoc cref="Send(int, AggregateRequest, string?)"/>
     void Send(int shard, DueNotice notice, string? standIn);
 
-    /// <summary>Asks whether a message has failed. False also without an answer within a second.</summary>
+    /// <summary>
+    /// Asks whether a message has failed. Also returns false if no reply comes within a second.
+    /// </summary>
     Task<bool> AwaitsRetryAsync(int shard, DueNotice message, string? standIn);
 
     /// <summary>
-    /// Asks a shard's home for a sign of life, which it gives however slow its handlers are. The answer goes
+    /// Sends a liveness probe to a shard's home, which replies even if its handlers are slow. The reply goes
     /// to <see cref="ShardRouter.OnProbeAnswered"/>.
     /// </summary>
     void Probe(int shard);

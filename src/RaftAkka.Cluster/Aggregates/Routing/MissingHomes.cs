@@ -20,7 +20,9 @@ internal sealed class MissingHomes(EngineServices services, IShardNetwork networ
     /// <summary>Only tests change it.</summary>
     public TimeSpan Limit { get; set; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Null while each called shard has a home. Thread-safe.</summary>
+    /// <summary>
+    /// Describes the problem; null while every shard that gets calls has a home. Thread-safe.
+    /// </summary>
     public string? Problem => _problem;
 
     public void Tick(IEnumerable<ShardRoute> shards)

@@ -6,8 +6,8 @@ namespace RaftAkka.Cluster.Aggregates.Routing;
 
 /// <summary>
 /// Sends the requests and notices of one shard to its home, or to a stand-in while the home is unreachable.
-/// A handler that awaits or has services may have side effects, and a paused home may be running it. So its
-/// requests only go to a stand-in after the home's connection has closed. Thread-safe.
+/// A handler that is asynchronous or has services may have side effects, and a paused home may still be
+/// running it. So its requests go to a stand-in only after the home's connection has closed. Thread-safe.
 /// </summary>
 internal sealed class ShardRoute(int shard, EngineServices services, CallTable calls, IShardNetwork network)
 {
@@ -20,11 +20,13 @@ internal sealed class ShardRoute(int shard, EngineServices services, CallTable c
     private readonly Dictionary<string, (long CallId, string? StandIn)> _firstEffects =
         new(StringComparer.Ordinal);
 
-    // A notice also runs its sender's other messages, whatever their handlers.
+    // True if any message handler may have side effects, because a notice also runs its sender's other
+    // messages.
     private readonly bool _noticesHaveEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: InputKind.Message, Value: true });
 
-    // While Akka moves a shard, a write at a stand-in would make such a handler at the old home run again.
+    // While Akka moves a shard, a write at a stand-in would cause a conflict at the old home, and so run a
+    // handler with side effects again.
     private readonly bool _mayWriteWithEffects = services.Type.HasServices
         || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: not InputKind.Query, Value: true });
 
@@ -70,7 +72,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, CallTable c
         return network.AwaitsRetryAsync(shard, message, StandInOf(message));
     }
 
-    /// <summary>Chooses the stand-ins for the home's state, and offers each open call its route.</summary>
+    /// <summary>Chooses the stand-ins according to the home's state, and reroutes the open calls.</summary>
     /// <returns>
     /// Whether notices may have been lost, and can now be resent to a new stand-in or to the home.
     /// </returns>

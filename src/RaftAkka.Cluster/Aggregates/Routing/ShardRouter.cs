@@ -7,7 +7,8 @@ namespace RaftAkka.Cluster.Aggregates.Routing;
 
 /// <summary>
 /// Routes the requests and notices of one class at one instance, and watches the shards that they go to. The
-/// journal keeps two copies of an aggregate correct, so a stand-in needs no lease. Thread-safe.
+/// journal stays correct even if an aggregate runs on two instances, so a stand-in needs no lease.
+/// Thread-safe.
 /// </summary>
 internal sealed class ShardRouter : ICallRouter
 {
@@ -17,7 +18,7 @@ internal sealed class ShardRouter : ICallRouter
     private readonly StandInSearch _standIns;
     private readonly ITimer _timer;
 
-    // An idle class has no timer.
+    // The timer runs only while the class is in use.
     private bool _isTicking;
     private bool _wasUsed;
     private bool _hadSilentShard;
@@ -38,7 +39,7 @@ internal sealed class ShardRouter : ICallRouter
 
     public MissingHomes MissingHomes { get; }
 
-    // Akka's own extractor throws for an id whose hash is the lowest number.
+    // Does not use Akka's own extractor, which throws for an id whose hash is int.MinValue.
     public static int ShardOf(string id, int shards) => (int)((uint)MurmurHash.StringHash(id) % (uint)shards);
 
     public int ShardOf(string id) => ShardOf(id, _shards.Length);
@@ -92,7 +93,7 @@ internal sealed class ShardRouter : ICallRouter
         }
         catch (OutOfMemoryException)
         {
-            // An exception would end the process here.
+            // Swallow it, because an exception in a timer callback would crash the process.
         }
 
         Interlocked.Exchange(ref _isTicking, false);

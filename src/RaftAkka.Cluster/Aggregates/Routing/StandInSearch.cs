@@ -7,14 +7,17 @@ internal sealed class StandInSearch(IShardNetwork network)
 {
     private const int IntervalTicks = 5;
 
-    // A search waits for a paused instance, and a call may need two searches within its 2 s.
+    // Kept short: a search waits this long for a paused instance, and a call may need two searches within its
+    // 2 s.
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMilliseconds(400);
 
     private IReadOnlyList<StandIn> _found = [];
     private Task<IReadOnlyList<StandIn>>? _search;
     private int _ticks;
 
-    /// <param name="probeTimeout">How long an instance may take; null if no shard needs a stand-in.</param>
+    /// <param name="probeTimeout">
+    /// How long an instance may take to reply; null if no shard needs a stand-in.
+    /// </param>
     public void Tick(TimeSpan? probeTimeout)
     {
         if (probeTimeout is not { } timeout)
@@ -31,7 +34,10 @@ internal sealed class StandInSearch(IShardNetwork network)
 
     public bool Has(string instance) => _found.Any(one => one.Instance == instance);
 
-    /// <summary>Callers that get the same answers choose the same, so a busy id keeps one queue.</summary>
+    /// <summary>
+    /// Chooses by rendezvous hashing, so that callers who find the same instances choose the same stand-in,
+    /// and a busy id keeps a single queue.
+    /// </summary>
     /// <param name="shard">Spreads the shards of a silent instance over the others.</param>
     /// <param name="mustAnswer">Whether to skip an instance that may only be paused.</param>
     public string? Choose(int shard, bool mustAnswer) => _found.Where(one => one.Answers || !mustAnswer)

@@ -18,7 +18,9 @@ internal enum AggregateProblem
     Overloaded,
 }
 
-/// <summary>Names what is stuck at this instance. Never unhealthy: other aggregates still serve.</summary>
+/// <summary>
+/// Reports what is stuck at this instance. It never reports Unhealthy, because other aggregates still work.
+/// </summary>
 internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
 {
     public const string Name = "raft-aggregates";
@@ -28,8 +30,8 @@ internal sealed class AggregateHealth(AggregateHost host) : IHealthCheck
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The problems of a class that this instance knows without the journal.</summary>
-    /// <returns>Only a handler or a load that still runs has its aggregate's id.</returns>
+    /// <summary>The problems of a class that this instance can detect without querying the journal.</summary>
+    /// <returns><c>Id</c> is set only for a handler or a load that is still running.</returns>
     public static IEnumerable<(AggregateProblem Kind, string? Id, string Text)> ProblemsOf(
         AggregateRegion region)
     {

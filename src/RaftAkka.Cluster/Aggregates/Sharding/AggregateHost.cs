@@ -22,7 +22,9 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
-/// <summary>Starts the aggregates of an application with its actor system, and keeps their time.</summary>
+/// <summary>
+/// Starts an application's aggregates with its actor system, and runs their periodic ticks.
+/// </summary>
 internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IServiceProvider services)
     : IAggregateRecipients
 {
@@ -181,11 +183,12 @@ internal sealed class AggregateHost(IEnumerable<AggregateRegistration> added, IS
         }
         catch (OutOfMemoryException)
         {
-            // An exception would end the process here, and the heap's next check calls this again.
+            // Swallow it, because an exception here would crash the process. The next heap check calls this
+            // again.
         }
     }
 
-    // One write has the events and the messages, so aggregates use the journal of the reminders.
+    // Aggregates use the same journal as reminders, because events and messages are stored in one write.
     private InstanceServices ServicesOf(ExtendedActorSystem system, HeapWatch heap)
     {
         var (reminders, shutdown) = (RaftReminders.Get(system), CoordinatedShutdown.Get(system));

@@ -71,7 +71,8 @@ internal sealed class AggregateRegion : IAggregateAccess, IShardRoute
     public Task<bool> AwaitsRetryAsync(DueNotice message) =>
         IsOpen ? _router.AwaitsRetryAsync(message) : Task.FromResult(false);
 
-    // The test kit claims messages also before this instance has joined its cluster.
+    // Waits for the first peer check, because the test kit claims messages even before this instance has
+    // joined its cluster.
     private async Task NotifyAsync(DueNotice notice)
     {
         await Peers.First.ConfigureAwait(false);

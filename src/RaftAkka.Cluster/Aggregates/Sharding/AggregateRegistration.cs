@@ -36,8 +36,8 @@ internal sealed record AggregateRegistration(Type Class, string Name, AggregateO
         if (Options.HandlerTimeout < TimeoutMin || Options.HandlerTimeout > TimeoutMax)
             yield return $"HandlerTimeout is {Options.HandlerTimeout}; expected 1 ms to 10 minutes.";
 
-        // A refusal must outlast all attempts of its call, or a late one could still succeed.
-        // A jump of the leader's clock takes up to an hour of it, and the rest must outlast any call.
+        // A stored refusal must outlast all attempts of its call, or a late attempt could still succeed. A
+        // jump of the leader's clock can use up an hour of the retention, and the rest must outlast any call.
         if (Options.AnswerRetention is { TotalHours: < 2 } or { TotalDays: > 3653 })
             yield return $"AnswerRetention is {Options.AnswerRetention}; expected 2 hours to 10 years.";
     }

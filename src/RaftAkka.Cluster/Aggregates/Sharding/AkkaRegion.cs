@@ -7,13 +7,14 @@ using RaftAkka.Cluster.Rollout;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>
-/// The region of one class in Akka.Cluster.Sharding. It starts before the class's services, which can be
-/// slow: a coordinator places no shard while a member has no region.
+/// The Akka.Cluster.Sharding region of one class. It starts before the class's services, which can be slow to
+/// start, because a coordinator allocates no shard while a member has no region.
 /// </summary>
 internal sealed class AkkaRegion
 {
-    // The coordinator sends each step of a move once, so a lost one closes the shard until this timeout. The
-    // shards drop idle aggregates themselves, and the journal's reminders wake them.
+    // The handoff timeout is short: the coordinator sends each step of a move only once, so a lost step
+    // blocks the shard until that timeout. Passivation and remembered entities are off, because the shards
+    // drop idle aggregates themselves, and the journal's reminders wake them.
     private static readonly Config Defaults = ConfigurationFactory.ParseString("""
         handoff-timeout = 15 s
         buffer-size = 5000

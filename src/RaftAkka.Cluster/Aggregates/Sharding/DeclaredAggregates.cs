@@ -7,7 +7,7 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
-/// <summary>Describes the aggregates of a host to the catalog, without creating one.</summary>
+/// <summary>Describes a host's aggregates to the catalog, without instantiating them.</summary>
 internal sealed class DeclaredAggregates(IEnumerable<AggregateRegistration> added) : IDeclaredPart
 {
     public string Key => "aggregates";
@@ -19,7 +19,7 @@ internal sealed class DeclaredAggregates(IEnumerable<AggregateRegistration> adde
         return new AggregatesPart(
             [.. added.Select(one => EntryOf(one, payloads))], new StoredUnderNames(journal), Applies);
 
-        // A class that this release lacks is no evidence, because an upcaster may convert it.
+        // Ignore event classes that this release lacks, because an upcaster may convert them.
         bool Applies(AggregateEntry entry, HashSet<StoredType> stored)
         {
             var aggregate = added.First(one => one.Name == entry.Name).Class;

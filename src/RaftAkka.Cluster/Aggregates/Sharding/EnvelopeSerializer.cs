@@ -70,7 +70,8 @@ internal sealed class EnvelopeSerializer(ExtendedActorSystem owner) : Serializer
         };
     }
 
-    // The remaining time is computed here, so it has shrunk by the wait in this instance's buffers.
+    // The remaining time is computed at serialization, so it excludes the time spent in this instance's
+    // buffers.
     private static Packer Write(Packer fields, AggregateRequest request)
     {
         fields.Number(request.CallId).Number((long)request.Kind).Text(request.Id);

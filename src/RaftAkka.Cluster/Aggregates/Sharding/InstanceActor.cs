@@ -6,8 +6,8 @@ using RaftAkka.Cluster.Aggregates.Requests;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>
-/// Takes the replies of other instances, and tells them the number of shards for an aggregate's name. That
-/// question and its answer are strings, and 0 means that this instance lacks the aggregate.
+/// Receives the replies from other instances, and answers their requests for an aggregate's number of shards.
+/// The request (the aggregate's name) and the reply are strings; "0" means that this instance lacks it.
 /// </summary>
 internal sealed class InstanceActor(CallTable calls, Dictionary<string, int> shardsByName) : UntypedActor
 {
@@ -37,7 +37,7 @@ internal sealed class InstanceActor(CallTable calls, Dictionary<string, int> sha
             Unhandled(message);
     }
 
-    // Akka's default calls PostStop, but the calls must outlast a restart, such as one for lack of memory.
+    // Akka's default calls PostStop, but open calls must survive a restart, e.g. after running out of memory.
     protected override void PreRestart(Exception reason, object message)
     {
     }

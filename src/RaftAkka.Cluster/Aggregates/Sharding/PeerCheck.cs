@@ -6,15 +6,15 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>
-/// Finds an instance that would run second copies of a class's aggregates: one with the region of the entity
-/// that they take over, or with another number of shards. The journal keeps such copies correct, but their
-/// handlers would run twice. A member that does not answer proves nothing.
+/// Detects an instance that would run a class's aggregates a second time: one that still has the shard region
+/// whose entities they take over, or one with a different number of shards. The journal would stay correct,
+/// but handlers would run twice. A member that does not answer is not treated as a mismatch.
 /// </summary>
 internal sealed class PeerCheck(ActorSystem system, EngineServices services)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    // A member can be up before it starts its regions, and Akka tells nobody of that.
+    // Checks repeat, because a member can be Up before it starts its regions, and Akka has no event for that.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(system);
@@ -62,7 +62,7 @@ internal sealed class PeerCheck(ActorSystem system, EngineServices services)
         _first.TrySetResult();
     }
 
-    // The oldest instance decides, so one with a wrong number does not stop the others.
+    // The oldest instance's number of shards wins, so that a misconfigured instance does not stop the others.
     private string? FindObstacle(Peer[] oldestFirst)
     {
         if (Array.Find(oldestFirst, peer => peer.HasEntities) is { } mixed)

@@ -59,7 +59,7 @@ internal sealed class RegionDispatcher : CallerRunsDispatcher
         if (isOwn) _own.TryAdd(mailbox, null);
     }
 
-    // A caller may hold locks, so the region does not run inside its call.
+    // Outside a RunQueue, schedule the actor instead of running it inline, because the caller may hold locks.
     protected override void ExecuteTask(IRunnable run)
     {
         var isOwn = _own.TryGetValue(run, out _);

@@ -7,8 +7,8 @@ using RaftAkka.Cluster.HandOver;
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
 /// <summary>
-/// A message to an aggregate. Its sender computes the shard, so instances with different numbers of shards
-/// cannot pass it in a circle. Senders repeat what is lost, so a dead letter needs no log line.
+/// A message to an aggregate. The sender computes the shard, so that instances with different numbers of
+/// shards cannot forward it in a loop. Senders resend lost messages, so dead letters are not logged.
 /// </summary>
 internal abstract record ShardEnvelope(string Shard) : IDeadLetterSuppression;
 
@@ -25,13 +25,16 @@ internal sealed record NoticeEnvelope(string Shard, DueNotice Notice)
 internal sealed record RetryQuestion(string Shard, DueNotice Message) : ShardEnvelope(Shard);
 
 /// <summary>
-/// Asks a shard for a sign of life. The answer is an <see cref="AggregateReply"/> with its number as the id.
+/// A liveness probe. The shard sends back an <see cref="AggregateReply"/> whose call id is the shard's
+/// number.
 /// </summary>
 internal sealed record ShardProbe(int Number) : ShardEnvelope(Number.ToString(CultureInfo.InvariantCulture));
 
 internal sealed record RetryAnswer(bool AwaitsRetry) : IDeadLetterSuppression;
 
-/// <summary>Each shard has one actor with its name, so no application's id becomes an actor's name.</summary>
+/// <summary>
+/// Gives each shard a single entity, named after the shard, so that application ids never become actor names.
+/// </summary>
 internal sealed class ActorPerShard() : HashCodeMessageExtractor(1)
 {
     public override string? EntityId(object message) => (message as ShardEnvelope)?.Shard;

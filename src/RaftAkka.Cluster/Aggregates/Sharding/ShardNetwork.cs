@@ -27,7 +27,8 @@ internal sealed class ShardNetwork : IShardNetwork
 
     private static readonly Postponed Joining = new("This instance has not joined its cluster yet.");
 
-    // The region knows the address at once, but tells it only after it has looked for the shard's actor.
+    // Short, because the region knows the address at once, but replies only after it has looked for the
+    // shard's actor.
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromMilliseconds(20);
 
     private readonly InstanceNetwork _instance;
@@ -72,7 +73,8 @@ internal sealed class ShardNetwork : IShardNetwork
 
     public bool AreAllReachable => _cluster.State.Unreachable.Count == 0;
 
-    // A probe can wait in the region's buffer, and a region only ends its stop when that is empty.
+    // No probes during shutdown: a probe can wait in the region's buffer, and the region stops only when that
+    // is empty.
     public bool CanProbe => !_entry.IsOwn || _shutdown.ShutdownReason is null;
 
     private List<Member> Hosts =>
@@ -121,7 +123,8 @@ internal sealed class ShardNetwork : IShardNetwork
             await Task.WhenAll(hosts.Select(host => ActorsOf(host, timeout).IdentifyAsync(_standIn)))
             .ConfigureAwait(false);
 
-        // A silent instance only counts if it has shown its stand-in before. In untrusted mode it never does.
+        // An instance that does not answer counts only if its stand-in has answered before. In Akka's
+        // untrusted mode, it never answers.
         var known = _withStandIn;
         var found = hosts.Zip(answers, (host, answer) => (Node: host.UniqueAddress, Answer: answer))
             .Where(one => one.Answer is null ? known.Contains(one.Node) : one.Answer.Subject is not null)
@@ -177,7 +180,8 @@ internal sealed class ShardNetwork : IShardNetwork
         return answer.IsCompletedSuccessfully ? new UntoldHome(actor) : new DrainingHome();
     }
 
-    // The other instance may stop, too. Once this one leaves the cluster, its handlers have ended.
+    // Keeps checking the entry region, because the instance that hosts it may stop too. The loop ends when
+    // this instance leaves the cluster, because its handlers have ended by then.
     private async Task WatchEntryAsync()
     {
         while (_cluster is { IsTerminated: false, SelfMember.Status: MemberStatus.Up })

@@ -6,16 +6,16 @@ using RaftAkka.Cluster.Lifetime;
 
 namespace RaftAkka.Cluster.Aggregates.Sharding;
 
-/// <summary>How far the start of an instance has come.</summary>
+/// <summary>How far an instance's startup has progressed.</summary>
 internal enum StartStage
 {
-    /// <summary>It creates the services of its aggregates, or has not been asked yet.</summary>
+    /// <summary>The instance is creating its aggregates' services, or has not been asked yet.</summary>
     Loading,
 
-    /// <summary>Its handlers can run.</summary>
+    /// <summary>The instance can run handlers, but has not been ready yet.</summary>
     Unready,
 
-    /// <summary>It has been ready once.</summary>
+    /// <summary>The instance has been ready at least once.</summary>
     Ready,
 }
 
@@ -68,7 +68,7 @@ internal sealed class StartStages
         else host.ApplicationStarted.Register(() => Task.Run(AwaitSelfAsync));
     }
 
-    // An application need not have a probe, so this asks for itself.
+    // Polls this instance's readiness, because the application may have no readiness probe that does.
     private async Task AwaitSelfAsync()
     {
         while (!await Readiness.HasBeenReadyAsync(_system).ConfigureAwait(false))
@@ -100,16 +100,17 @@ internal sealed class StartStages
         while (proven != StartStage.Ready && !_cluster.IsTerminated
             && _others.TryGetValue(node, out var last))
         {
-            // A member that has never answered is not proven to be starting, so it gets shards.
+            // A member that has never answered is treated as ready, so that it gets shards.
             proven = await AskAsync(actors).ConfigureAwait(false) ?? proven;
             _others.TryUpdate(node, proven ?? StartStage.Ready, last);
 
-            // A member without aggregates never gets beyond the first stage.
+            // Poll more slowly in Loading, because a member without aggregates stays in that stage forever.
             await Task.Delay(proven == StartStage.Unready ? Interval : 3 * Interval).ConfigureAwait(false);
         }
     }
 
-    // An instance joins before it has the marker. But it has that before its other actor.
+    // Checks for the InstanceActor first. An instance joins before it creates the marker, so a missing marker
+    // means Ready only once the InstanceActor, which is created later, exists.
     private static async Task<StartStage?> AskAsync(MemberActors actors) =>
         await actors.HasAsync(InstanceActor.Name).ConfigureAwait(false) switch
         {

@@ -5,8 +5,8 @@ using RaftAkka.Persistence.Formats;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// A state that the journal has had at some moment. A rival copy, an erase or a restore may have outdated it,
-/// so nothing leaves an aggregate before the journal has confirmed it.
+/// A state that was current in the journal at some point. Another instance's write, an erase or a restore may
+/// have made it stale, so an aggregate releases no result until the journal has confirmed the state.
 /// </summary>
 /// <param name="Value">The application's state.</param>
 /// <param name="Revision">The number of decisions, including those before any erase of the id.</param>
@@ -28,7 +28,7 @@ internal sealed record CommittedState(object Value, long Revision, long Highest,
     public long NextNumber => Math.Max(Highest, Numbering.Floor) + 1;
 
     /// <summary>
-    /// Whether the state is based on a snapshot without a code hash, whose events this code cannot replay.
+    /// Whether the state is based on a snapshot without a code hash, whose events this release cannot replay.
     /// </summary>
     public bool IsUnconfirmed { get; init; }
 
@@ -47,7 +47,9 @@ internal sealed record CommittedState(object Value, long Revision, long Highest,
 }
 
 /// <summary>What an aggregate knows of its snapshots.</summary>
-/// <param name="SequenceNr">That of the last one that it has used or begun to save.</param>
-/// <param name="ReplaceableFrom">Earlier snapshots may have what no event brings back, so they stay.</param>
-/// <param name="NextSave">The monotonic time before which it saves no other.</param>
+/// <param name="SequenceNr">The sequence number of the last snapshot that it used or began to save.</param>
+/// <param name="ReplaceableFrom">
+/// Snapshots before this number are never deleted, because they may hold data that no replay can rebuild.
+/// </param>
+/// <param name="NextSave">The monotonic time before which it saves no further snapshot.</param>
 internal readonly record struct SnapshotMark(long SequenceNr, long ReplaceableFrom, TimeSpan NextSave);

@@ -11,8 +11,8 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// <summary>Converts events as the journal's plugin does: with its adapters, tags and serializers.</summary>
 internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, TimeProvider clock)
 {
-    // Akka's replay filter drops the events of a writer that returns after another. Rival copies of an
-    // aggregate may take turns correctly, so all have one name.
+    // All aggregates use the same writer id. Two instances may correctly take turns writing one aggregate,
+    // but Akka's replay filter drops the events of a writer that reappears after another writer.
     private const string Writer = "aggregate";
 
     private readonly EventEncoder _encoder = new(payloads, clock.GetUtcNow);
@@ -46,9 +46,9 @@ internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, Time
         return (all.ToArray(), state);
     }
 
-    /// <param name="aggregate">Has <c>Apply</c>.</param>
+    /// <param name="aggregate">Provides <c>Apply</c>.</param>
     /// <param name="state">The state before the event.</param>
-    /// <param name="stored">Null if the application's mender has dropped the event.</param>
+    /// <param name="stored">Null if the application's upcaster has dropped the event.</param>
     public object Apply(Aggregate aggregate, object state, IPersistentRepresentation? stored)
     {
         if (stored is null) return state;
@@ -57,7 +57,7 @@ internal sealed class EventCodec(Payloads payloads, EventAdapters adapters, Time
         return state;
     }
 
-    /// <summary>What the adapters make of a stored event.</summary>
+    /// <summary>The events that the event adapters produce from a stored event.</summary>
     public IEnumerable<object> PartsOf(IPersistentRepresentation stored) =>
         adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest).Events;
 

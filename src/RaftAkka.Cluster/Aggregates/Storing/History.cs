@@ -8,7 +8,9 @@ using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
-/// <summary>This release cannot compute an aggregate's state, so another load would fail, too.</summary>
+/// <summary>
+/// Thrown when this release cannot compute an aggregate's state, so that another load would fail too.
+/// </summary>
 internal sealed class UnusableHistoryException(string fact, string cure, Exception? cause)
     : Exception($"{fact} {cure}", cause)
 {
@@ -38,10 +40,10 @@ internal sealed class LoadOvertakenException()
 /// <param name="After">The number of the last event that it covers.</param>
 internal readonly record struct ReplayStart(object Value, long After);
 
-/// <summary>Reads and applies the events that one aggregate had at one moment, a page at a time.</summary>
+/// <summary>Reads and applies an aggregate's events as of one point in time, a page at a time.</summary>
 internal sealed class History
 {
-    // These stand where a failure has no event's number.
+    // Placeholders for the event number, for failures that occur outside any event.
     private const long InConstructor = 0, InDisposal = -1;
 
     private readonly StoringServices _services;
@@ -68,13 +70,14 @@ internal sealed class History
 
     public Numbering Numbering => _status.Numbering;
 
-    /// <summary>The number of events, with deleted ones.</summary>
+    /// <summary>The number of events, including deleted ones.</summary>
     public long Count => Numbering.CountTo(Highest);
 
-    // If true, the load still runs in the work item of its only read, where the application's code may run.
+    // If true, the load has made only one read and is still in that read's work item, so the application's
+    // code may run without a thread switch.
     private bool IsFromOneView => Replica is { HasReadAgain: false };
 
-    /// <param name="services">Those of the aggregate's class.</param>
+    /// <param name="services">The services of the aggregate's class.</param>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="afterPage">A replay awaits it after each page of events but the last.</param>
     public static async Task<History> OpenAsync(StoringServices services, string id, Func<Task> afterPage)
@@ -102,7 +105,9 @@ internal sealed class History
     public CommittedState StateOf(object value, SnapshotMark mark) =>
         new(value, _status.Revision, Highest, Gaps.LastOffset) { Snapshot = mark, Numbering = Numbering };
 
-    /// <summary>Whether a state has the first of these events, or all of them.</summary>
+    /// <summary>
+    /// Whether an earlier state was built from a prefix of these events, or from all of them.
+    /// </summary>
     public bool Continues(CommittedState earlier) =>
         earlier.Highest <= Highest && CommittedState.IsSameHistory(Gaps, earlier.KnownOffset);
 
@@ -111,7 +116,9 @@ internal sealed class History
             ? Task.FromResult(newest)
             : QueryAsync(new FindSnapshot(_name, new(0, to), SnapshotExtras.LastOffsetAndEvents));
 
-    /// <summary>Continues where the application's code may run.</summary>
+    /// <summary>
+    /// Reads a snapshot. The task completes on a thread where the application's code may run.
+    /// </summary>
     public async Task<StoredSnapshot> ReadSnapshotAsync(SnapshotHeader header, ReadOnlyMemory<byte> lastBytes)
     {
         var bytes = await SnapshotCalls.ReadAsync(QueryAsync, _name, header, lastBytes).ConfigureAwait(false)
@@ -138,7 +145,7 @@ internal sealed class History
             : new ReplayStart(await NewInitialStateAsync().ConfigureAwait(false), After: 0);
     }
 
-    /// <summary>Call it where the application's code may run.</summary>
+    /// <summary>Call it on a thread where the application's code may run.</summary>
     /// <exception cref="UnusableHistoryException">The snapshot is unreadable.</exception>
     public ReplayStart StartAtKept(StoredSnapshot snapshot)
     {
@@ -184,7 +191,7 @@ internal sealed class History
         (await TryReplayAsync(value, after, to, page, long.MaxValue).ConfigureAwait(false))!;
 
     /// <summary>
-    /// As <see cref="ReplayAsync"/>, but returns null if the events have more than so many bytes.
+    /// As <see cref="ReplayAsync"/>, but returns null if the events exceed <c>bytesMax</c>.
     /// </summary>
     public async Task<object?> TryReplayAsync(object value, long after, long to, Page? page, long bytesMax)
     {
@@ -213,9 +220,9 @@ internal sealed class History
     }
 
     /// <summary>
-    /// A load takes several reads, which must not mix the events before an erase with those after it. And a
-    /// snapshot beyond the last event (which an actor can leave) is only valid if no event has been stored
-    /// since.
+    /// Throws if the history has changed during the load, whose reads must not mix events from before and
+    /// after an erase. Also, a snapshot beyond the last event (which an actor can leave) is valid only if no
+    /// event has been stored since.
     /// </summary>
     /// <param name="snapshotNr">The number of the snapshot that was used; 0 for none.</param>
     public async Task RequireUnchangedAsync(long snapshotNr)

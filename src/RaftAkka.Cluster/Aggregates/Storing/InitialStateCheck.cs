@@ -8,14 +8,18 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Notices when the application's code changes an object that all initial states share, such as a static one.
-/// No id gets the sample that this watches, so nothing else can change it. Thread-safe.
+/// Detects when the application's code mutates an object that all initial states share, such as a static one.
+/// It watches a sample state that no id uses, so nothing else can change the sample. Thread-safe.
 /// </summary>
-/// <remarks>A copy for each id would break an aggregate that compares its state with a static one.</remarks>
+/// <remarks>
+/// Copying the initial state for each id instead would break an aggregate that compares its state with a
+/// static instance.
+/// </remarks>
 internal sealed class InitialStateCheck(
     AggregateType type, TypedValueSerializer serializer, Warnings warnings)
 {
-    // Two classes may share a static state, and the second must compare with the first one's copy.
+    // Static, because two classes may share a static state, and the second class must compare with the copy
+    // that the first one made.
     private static readonly ConditionalWeakTable<object, object?> Originals = [];
 
     private readonly ulong? _hash = HashOf(type, serializer);
@@ -52,7 +56,7 @@ internal sealed class InitialStateCheck(
             + "that all use the same. Keep a value that may change in an event.");
     }
 
-    /// <summary>Call it after the application's code has had a state.</summary>
+    /// <summary>Call it after passing a state to the application's code.</summary>
     /// <exception cref="InvalidOperationException">Another id's data may be in the state.</exception>
     public void RequireUnchanged()
     {

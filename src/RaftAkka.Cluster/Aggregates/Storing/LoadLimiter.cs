@@ -14,8 +14,8 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bool> isShortOfMemory)
 {
     /// <summary>
-    /// An <c>Apply</c> that hangs cannot be ended. So a load stops counting when it has made no progress for
-    /// this long.
+    /// A load stops counting towards the limit when it has made no progress for this long, because an
+    /// <c>Apply</c> that hangs cannot be aborted.
     /// </summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(10);
 
@@ -32,7 +32,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private readonly LinkedList<Ticket> _running = [];
     private int _nextLane;
 
-    /// <summary>Whether a load runs. None waits otherwise.</summary>
+    /// <summary>Whether a load is running. If none is, none is waiting either.</summary>
     public bool HasLoads
     {
         get
@@ -45,10 +45,10 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
 
     private TimeSpan Now => scheduler.Now;
 
-    /// <summary>The limit for a heap of at most so many bytes.</summary>
+    /// <summary>Returns the limit of concurrent loads for a given heap limit.</summary>
     public static int LoadsMaxFor(long heapBytes) => (int)Math.Clamp(heapBytes / HeapBytesPerLoad, 8, 256);
 
-    /// <summary>The number of long loads that one with a snapshot of so many bytes counts as.</summary>
+    /// <summary>The weight of a long load: how many loads it counts as, given its snapshot's size.</summary>
     public static int WeightOfLongLoad(long snapshotBytes) =>
         1 + (int)(snapshotBytes / SnapshotBytesPerWeight);
 
@@ -66,8 +66,8 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
     private Lane LaneOf(int weight, long events) =>
         _lanes[weight == 0 ? 0 : 1 + (int)Math.Log10(Math.Max(events, 1))];
 
-    // A lane that uses the whole quarter keeps its running loads when other lanes get work, but starts no
-    // more.
+    // The lanes of long loads split a quarter of the limit. A lane that exceeds its share when other lanes
+    // get work keeps its running loads, but starts no more.
     private bool HasRoomFor(Lane lane, int weight)
     {
         if (lane.Weight == 0) return true;
@@ -157,7 +157,9 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         /// <summary>Null unless the load has to wait.</summary>
         public TaskCompletionSource? Start { get; private set; }
 
-        /// <summary>Ends when the load may run. A load that runs stops counting meanwhile.</summary>
+        /// <summary>
+        /// Completes when the load may run. If it was already running, it gives up its slot meanwhile.
+        /// </summary>
         /// <param name="weight">0 until the load is known to be long.</param>
         /// <param name="events">The maximum number of events that a long load applies.</param>
         public Task WaitAsync(int weight, long events = 0)
@@ -171,12 +173,14 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
             }
         }
 
-        /// <summary>Lets a short load that runs continue as a long one, unless that has to wait.</summary>
+        /// <summary>
+        /// Turns a running short load into a long one. Returns false if it would have to wait.
+        /// </summary>
         public bool TryBecomeLong(int weight, long events)
         {
             lock (_limiter._gate)
             {
-                // Otherwise a stream of light loads would keep a heavy one waiting.
+                // Do not overtake waiting loads, or a stream of light loads would starve a heavy one.
                 var lane = _limiter.LaneOf(weight, events);
                 if (lane.HasWaiting) return false;
                 if (Node.List != _limiter._running || !_limiter.HasRoomFor(lane, weight)) return false;
@@ -188,7 +192,7 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         }
 
         /// <summary>
-        /// Call it when a command or a query needs the load, which then passes the messages.
+        /// Call it when a command or a query needs the load, which then overtakes the loads for messages.
         /// </summary>
         public void OnCaller()
         {
@@ -205,8 +209,8 @@ internal sealed class LoadLimiter(WorkScheduler scheduler, int loadsMax, Func<bo
         }
 
         /// <summary>
-        /// Await it after each page of events. States that began while memory was plentiful can fill the heap
-        /// as they grow. So while it is short, only the oldest load continues.
+        /// Await it after each page of events. While memory is short, only the oldest load continues, because
+        /// loads that began with plenty of memory can fill the heap as their states grow.
         /// </summary>
         public Task ContinueAsync()
         {

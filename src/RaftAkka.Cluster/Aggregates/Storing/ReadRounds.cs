@@ -5,13 +5,13 @@ using RaftAkka.Server.Reads;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>
-/// Lets the queries and loads of one instance share the barriers of its replica, one at a time. After a
-/// barrier that is refused or late, the replica counts as lagging, and none waits for it until a probe passes
-/// in time. The clock only decides who answers, never whether a state is current.
+/// Lets the queries and loads of one instance share read barriers on the local replica, one barrier at a
+/// time. If a barrier is refused or late, the replica counts as lagging, and no reader waits for it until a
+/// probe barrier passes in time. The clock decides only who answers a read, never whether a state is current.
 /// </summary>
 /// <param name="startBarrier">Starts a <see cref="LocalBarrier"/>, perhaps on the calling thread.</param>
-/// <param name="scheduler">Has the time.</param>
-/// <param name="gate">That of the table of copies.</param>
+/// <param name="scheduler">Provides the current time.</param>
+/// <param name="gate">The lock of the <c>CopyTable</c>.</param>
 internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkScheduler scheduler, Lock gate)
 {
     /// <summary>A barrier is late after this time, which is also the pause between two probes.</summary>
@@ -25,16 +25,19 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
 
     public bool Lags => _lags;
 
-    /// <summary>Whether a barrier runs, which can become late. Read it under the gate.</summary>
+    /// <summary>Whether a barrier is running, and so may time out. Read it under the gate.</summary>
     public bool IsOpen => _started is not null;
 
     /// <summary>
-    /// Await it outside the gate. It continues on a work item of its own, and says whether a round has passed
-    /// that began after the call.
+    /// Waits for a round that begins after this call, and returns whether it passed. Await it outside the
+    /// gate. The continuation runs in its own work item.
     /// </summary>
     public Passing PassAsync() => new(this);
 
-    /// <summary>Whether a query should wait. Call it under the gate, and then <see cref="Start"/>.</summary>
+    /// <summary>
+    /// Whether a query should wait for a round; false while the replica lags. Call it under the gate, and
+    /// then call <see cref="Start"/>.
+    /// </summary>
     public bool TryUse()
     {
         if (_lags && _started is null && scheduler.Now - _lastBegin >= Timeout) _next ??= new Round(this);
@@ -50,7 +53,7 @@ internal sealed class ReadRounds(Action<IBarrierWaiter> startBarrier, WorkSchedu
         return _next;
     }
 
-    /// <summary>Call it outside the gate, because the server may run on this thread.</summary>
+    /// <summary>Call it outside the gate, because the Raft server may run inline on this thread.</summary>
     public void Start()
     {
         Round round;

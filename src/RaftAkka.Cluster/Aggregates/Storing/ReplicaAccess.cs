@@ -42,8 +42,8 @@ internal sealed class ReplicaAccess(StoringServices services, ReplicaViews views
             : null;
     }
 
-    // A write or a lookup confirms events, but would not notice that the replica lacks a snapshot of an actor
-    // or an import. That may be all that an id without events has.
+    // A later write or lookup confirms the events, but would not notice that the replica lacks a snapshot
+    // from an actor or an import. For an id without events, such a snapshot may be its whole state.
     private static bool NeedsNoRound(HistoryStart start) =>
         start.HasOnlyDecisions && start.Status.Highest > 0;
 

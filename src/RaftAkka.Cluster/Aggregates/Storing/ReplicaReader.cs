@@ -16,7 +16,9 @@ internal sealed class ReplicaReader(
 {
     public DecisionStatus Status { get; } = start.Status;
 
-    /// <summary>From the same view as the status; null after <see cref="DropNewest"/>.</summary>
+    /// <summary>
+    /// The newest snapshot, from the same view as <c>Status</c>; null after <see cref="DropNewest"/>.
+    /// </summary>
     public FoundSnapshot? Newest { get; private set; } = start.Newest;
 
     /// <summary>Whether a read round that started during the load succeeded before the first read.</summary>

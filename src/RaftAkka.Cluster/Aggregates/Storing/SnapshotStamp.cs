@@ -3,7 +3,9 @@ using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
-/// <summary>Stands for the code that computes a state, as a hash of 31 bits. The default is none.</summary>
+/// <summary>
+/// A 31-bit hash that identifies the code that computes a state. The default value means no hash.
+/// </summary>
 /// <param name="Bits">The hash, with the sign bit set. It is never -1.</param>
 internal readonly record struct CodeId(int Bits)
 {
@@ -17,12 +19,12 @@ internal readonly record struct CodeId(int Bits)
 /// if both match the running release.
 /// </summary>
 /// <remarks>
-/// The third number of a snapshot has the serializer's id in the lower 32 bits, and the code above them.
-/// Release 0.8.0 has the positive id of its build there, so it treats any code as a different build. Release
-/// 0.7.0 and entities read only the lower bits, and write 0 above them, or -1 with a negative serializer's
-/// id.
+/// The third number in a snapshot's header holds the serializer id in its lower 32 bits, and the code hash in
+/// its upper bits. Release 0.8.0 stores its positive build id in the upper bits, so it treats any code hash
+/// as a different build. Release 0.7.0 and entities read only the lower bits, and write 0 in the upper bits,
+/// or -1 if the serializer id is negative.
 /// </remarks>
-/// <param name="Label">Stands for the state's members and <c>StateVersion</c>.</param>
+/// <param name="Label">Identifies the state's members and <c>StateVersion</c>.</param>
 /// <param name="Code">
 /// None if an earlier release wrote the snapshot, or if no replay has confirmed it.
 /// </param>

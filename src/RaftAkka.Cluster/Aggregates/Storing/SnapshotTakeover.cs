@@ -88,7 +88,8 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
 
     private async Task<Doubt?> FindDoubtAsync(object replayed)
     {
-        // An export drops the label of an aggregate's own snapshot, which is only a cache.
+        // Skip the comparison if an aggregate wrote the event: the snapshot is then its own cache, whose
+        // label an export has dropped.
         if (await services.HasAggregateWrittenAsync(history.Id, Number).ConfigureAwait(false)) return null;
 
         await services.Scheduler.Switch();
@@ -158,7 +159,8 @@ internal sealed class SnapshotTakeover(StoringServices services, History history
         }
         catch (Exception e) when (e is RaftClientException or TimeoutException)
         {
-            // A full disk must not fail a query. The next load comes to the same verdict.
+            // Ignore the failure, because a full disk must not fail a query. The next load reaches the same
+            // verdict.
         }
     }
 

@@ -5,8 +5,9 @@ namespace RaftAkka.Cluster.Aggregates.Storing;
 /// replace the snapshot's timestamp, as ticks of a time in the year 1.
 /// </summary>
 /// <remarks>
-/// The journal can search by timestamp, and an export keeps timestamps but drops labels. The snapshot's bytes
-/// stay as they are, so an actor can still read them, and no aggregate of 0.8.0 replaces them.
+/// The timestamp is used because the journal can search by it, and an export keeps timestamps but drops
+/// labels. The snapshot's bytes stay unchanged, so an actor can still read them, and 0.8.0 never replaces
+/// them.
 /// </remarks>
 internal enum SnapshotVerdict : long
 {

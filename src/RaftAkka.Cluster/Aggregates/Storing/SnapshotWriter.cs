@@ -18,13 +18,15 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
     /// <summary>After a deploy, many replays finish together. Saves beyond this limit are queued.</summary>
     public const int SavesOfLoadsMax = 64;
 
-    /// <summary>The limit for writes, and for loads while memory is short.</summary>
+    /// <summary>
+    /// The limit of concurrent saves after writes, and also after loads while memory is short.
+    /// </summary>
     public const int SavesMax = 8;
 
     /// <summary>Queued snapshots are already serialized, so that they keep no state object alive.</summary>
     public const int WaitingBytesMax = 4 << 20;
 
-    // A busy aggregate passes the interval with each write.
+    // The minimum time between an id's snapshots, because a busy aggregate exceeds Interval with every write.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
     private readonly Queue<Encoded> _waiting = new();
@@ -36,7 +38,9 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
     /// <summary>The number of events between two snapshots. Only tests change it.</summary>
     public int Interval { get; set; } = 100;
 
-    /// <summary>If too many saves are open, the id's next write tries again.</summary>
+    /// <summary>
+    /// Saves a snapshot if one is due. If too many saves are running, the id's next write tries again.
+    /// </summary>
     /// <returns>The state, with a new mark if a save has begun.</returns>
     public CommittedState SaveAfterWrite(string id, CommittedState state)
     {
@@ -127,7 +131,7 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
         catch (Exception e) when (e is RaftClientException or TimeoutException or EventsLostException
             or { InnerException: IdErasedException })
         {
-            // The journal is away, or the id is erased. The next interval brings another snapshot.
+            // The journal is unavailable, or the id is erased. The next interval produces another snapshot.
             if (e is NotPermittedException) _isForbidden = true;
         }
         catch (Exception e)
@@ -144,8 +148,9 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
     {
         var (id, number, knownOffset, replaceableFrom, bytes) = snapshot;
 
-        // An export drops labels, and a snapshot at an actor's event would then be mistaken for the actor's
-        // own. The read also keeps a state out of the log if its id was erased while it waited.
+        // Mark a snapshot at an actor's event as superseded: an export drops labels, so it would be mistaken
+        // for the actor's own. The read also fails if the id was erased while the snapshot waited, which
+        // keeps the state out of the log.
         var time = await services.HasAggregateWrittenAsync(id, number, knownOffset).ConfigureAwait(false)
             ? services.Scheduler.Clock.GetUtcNow().UtcDateTime
             : new DateTime((long)SnapshotVerdict.Superseded, DateTimeKind.Utc);
@@ -172,17 +177,18 @@ internal sealed class SnapshotWriter(StoringServices services, Func<bool> isShor
         }
         catch (Exception e)
         {
-            // Without memory, the warning would throw too, and end the process.
+            // Skip the warning when out of memory: it would throw too, and crash the process.
             if (e is not OutOfMemoryException) Warn(id, e);
             return null;
         }
     }
 
-    // Typed values come back exactly, whichever serializer the application has bound to the state.
+    // Always uses typed values, which round-trip exactly, whichever serializer the application has bound to
+    // the state.
     private byte[] Encode(CommittedState state)
     {
-        // If this code could not replay the state, leave out the code hash, so that later loads retry the
-        // replay.
+        // Omit the code hash if this release could not replay the events, or if the initial state has
+        // changed. Later loads then try the replay again.
         var isOwn = !state.IsUnconfirmed && !services.InitialState.HasVaried;
         var stamp = isOwn ? services.Stamp : services.Stamp with { Code = CodeId.None };
         var typed = services.Codec.Payloads.TypedValues!;

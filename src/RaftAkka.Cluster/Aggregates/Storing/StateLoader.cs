@@ -8,7 +8,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Cluster.Aggregates.Storing;
 
 /// <summary>The result of a load.</summary>
-/// <param name="State">A state that the journal has had.</param>
+/// <param name="State">A state that was current in the journal at some point.</param>
 /// <param name="IsConfirmed">Whether it has all events that were stored before the load began.</param>
 /// <param name="IsLocal">Whether all its events are from the local replica.</param>
 internal readonly record struct LoadedState(CommittedState State, bool IsConfirmed, bool IsLocal);
@@ -25,9 +25,11 @@ internal sealed class StateLoader(StoringServices services)
 
     /// <summary>Loads through the leader.</summary>
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
+    /// <param name="ticket">
+    /// The load limiter's ticket. Only an id with events waits for it. This call disposes it.
+    /// </param>
     /// <param name="earlier">The outdated state that this instance has; null if it has none.</param>
-    /// <returns>A state that the journal has had during the call.</returns>
+    /// <returns>A state that was current in the journal at some point during the call.</returns>
     /// <exception cref="UnusableHistoryException">An event is deleted, unreadable or not applied.</exception>
     /// <exception cref="Exception">The journal has failed, or has changed under the load.</exception>
     public async Task<CommittedState> LoadAsync(
@@ -61,13 +63,15 @@ internal sealed class StateLoader(StoringServices services)
     }
 
     /// <summary>
-    /// Loads a state at its home from the local replica. A failure there proves nothing about the journal's
-    /// latest state, so only <see cref="LoadAsync"/> reports failures.
+    /// Loads the state from the local replica, on the aggregate's home. The replica may be stale, so errors
+    /// return null, and only <see cref="LoadAsync"/> reports them.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="ticket">As for <see cref="LoadAsync"/>, which may get it afterwards.</param>
-    /// <param name="mustBeCurrent">False if a write or a lookup will confirm the state.</param>
-    /// <returns>Null if the load must ask the leader.</returns>
+    /// <param name="ticket">
+    /// The load limiter's ticket. The caller may reuse it for <see cref="LoadAsync"/>.
+    /// </param>
+    /// <param name="mustBeCurrent">False if a later write or journal read will detect a stale state.</param>
+    /// <returns>Null if the state must be loaded from the leader.</returns>
     public async ValueTask<LoadedState?> TryLoadLocalAsync(
         string id, LoadLimiter.Ticket ticket, bool mustBeCurrent)
     {
@@ -93,12 +97,14 @@ internal sealed class StateLoader(StoringServices services)
     }
 
     /// <summary>
-    /// Loads a state for queries away from the aggregate's home, and replays only a short history. The caller
-    /// must notice an erase or a loss during the load.
+    /// Loads a state for queries on an instance other than the aggregate's home. It replays only a short
+    /// history. The caller must detect an erase or a data loss during the load.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="ticket">Only an id with events waits for it. This call disposes it.</param>
-    /// <param name="snapshotBytesMax">It reads no snapshot that is known to be larger.</param>
+    /// <param name="ticket">
+    /// The load limiter's ticket. Only an id with events waits for it. This call disposes it.
+    /// </param>
+    /// <param name="snapshotBytesMax">A snapshot that is known to be larger is not read.</param>
     /// <returns>Null if the home must answer.</returns>
     public async Task<LoadedState?> TryLoadCopyAsync(
         string id, LoadLimiter.Ticket ticket, long snapshotBytesMax)
@@ -148,8 +154,8 @@ internal sealed class StateLoader(StoringServices services)
         }
     }
 
-    // A server of 0.8.0 does not report a snapshot before the first event, and such a snapshot must not be
-    // deleted.
+    // Protects snapshot 0 from deletion, because a 0.8.0 server does not report a snapshot that precedes the
+    // first event.
     private static SnapshotMark MarkWithoutSnapshot => new(0, ReplaceableFrom: 1, NextSave: default);
 
     // Never delete an actor's snapshot, or a snapshot with another label that covers deleted events.
@@ -160,8 +166,8 @@ internal sealed class StateLoader(StoringServices services)
         return new SnapshotMark(0, snapshot.SequenceNr + (isReplaceable ? 0 : 1), NextSave: default);
     }
 
-    // Starts from this code's own snapshot, or replays all events. Returns null for any other starting point,
-    // because that would need a verdict or a warning.
+    // Starts from a snapshot computed by this release's code, or replays all events. Returns null for any
+    // other starting point, because that would need a verdict or a warning.
     private async ValueTask<LoadedState?> TryComputeAsync(
         History history, LoadLimiter.Ticket ticket, long? copyBytesMax)
     {
@@ -243,8 +249,8 @@ internal sealed class StateLoader(StoringServices services)
         return history.StateOf(value, after > history.Highest ? mark with { SequenceNr = after } : mark);
     }
 
-    // Only the first answer shows whether a load is long. Thousands of long ones may wait, so such a load
-    // drops that answer before it waits again.
+    // Only the first read shows whether a load is long. Thousands of long loads may be waiting, so to save
+    // memory, a long load discards that read's result before it queues again.
     private async Task<FoundSnapshot> FindSnapshotAsync(
         History history, LoadLimiter.Ticket ticket, bool isCopy)
     {
@@ -262,7 +268,7 @@ internal sealed class StateLoader(StoringServices services)
             return start;
         }
 
-        // The stamp of a snapshot with chunks is not in this answer, so all events may be needed.
+        // The stamp of a chunked snapshot is not in this result, so assume that all events may be needed.
         async Task<FoundSnapshot?> TryFindAsync()
         {
             var found = await history.FindSnapshotAsync().ConfigureAwait(false);
@@ -307,11 +313,12 @@ internal sealed class StateLoader(StoringServices services)
         return history.StateOf(value, mark with { SequenceNr = number });
     }
 
-    // The snapshot has this state's members and version, but other code has applied its events.
+    // The snapshot has this state's members and version, but was computed by different code.
     private async Task<CommittedState> ComputeAfterOtherCodeAsync(
         History history, StoredSnapshot snapshot, Page page, CommittedState? earlier)
     {
-        // Two releases that share an id replace each other's snapshots, so each continues its own state.
+        // Two releases that run the same aggregate overwrite each other's snapshots, so replay from the state
+        // that this process last had in memory.
         var number = snapshot.SequenceNr;
         if (earlier is { IsUnconfirmed: false } own && history.Continues(own))
             return history.StateOf(

@@ -29,7 +29,9 @@ internal sealed record StoringServices(
     /// <summary>The most events of a short history. Only tests change it.</summary>
     public long ShortHistoryMax { get; set; } = 500;
 
-    /// <summary>Whether a replay of so many events is cheap enough for a copy, or for a query.</summary>
+    /// <summary>
+    /// Whether replaying this many events is cheap enough for a local copy, or for a query.
+    /// </summary>
     public bool IsShort(long events) => events <= ShortHistoryMax;
 
     /// <summary>

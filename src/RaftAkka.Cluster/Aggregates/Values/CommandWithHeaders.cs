@@ -14,7 +14,7 @@ internal sealed record CommandWithHeaders : TypedBytes
     public CommandWithHeaders(TypedBytes command, byte[] headers)
         : base(command) => Headers = headers;
 
-    /// <summary>What <see cref="HeaderCodec"/> has written.</summary>
+    /// <summary>The headers as encoded by <see cref="HeaderCodec"/>.</summary>
     public byte[] Headers { get; }
 
     /// <param name="arrived">The body of a request, as another instance has written it.</param>

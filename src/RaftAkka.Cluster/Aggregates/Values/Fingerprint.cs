@@ -11,9 +11,9 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Cluster.Aggregates.Values;
 
 /// <summary>
-/// Tells a retry from another command with the same key. It covers the stored names and the values other than
-/// defaults, so it survives a new member, and a rename that keeps its stored name. The journal keeps
-/// fingerprints for good, so these bytes are a format.
+/// A hash that distinguishes a retry from a different command with the same idempotency key. It covers the
+/// stored names and the non-default values, so adding a member, or renaming one that keeps its stored name,
+/// does not change it. The journal keeps fingerprints permanently, so the bytes are a stored format.
 /// </summary>
 /// <remarks>
 /// The first hash covers neither the name of a static instance nor the order of an ordered dictionary. A
@@ -92,7 +92,7 @@ internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond
         var shape = declared.IsCollectionInterface ? declared : declared.Of(value);
         if (TextOf(value, shape) is { } text)
         {
-            // In UTF-16, because a text may have half of a surrogate pair.
+            // Hash the UTF-16 bytes, because a string may contain a lone surrogate.
             fields.Bytes(MemoryMarshal.AsBytes(text.AsSpan()));
             return;
         }
@@ -115,10 +115,11 @@ internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond
             JsonSerializer.Serialize(value, shape.WritingContract),
         Enum => JsonSerializer.Serialize(value, shape.LenientContract),
 
-        // Each instance shows a local time in its own zone.
+        // Hash as UTC, because each instance would format a local time in its own time zone.
         DateTime { Kind: DateTimeKind.Local } local => shape.Scalar!.Format(local.ToUniversalTime()),
 
-        // These are equal in .NET, and a caller's database may give back either form.
+        // Normalize offsets and trailing zeros: .NET treats such values as equal, and a caller's database may
+        // return either form.
         DateTimeOffset time => shape.Scalar!.Format(time.ToUniversalTime()),
         decimal number => number.ToString("G29", CultureInfo.InvariantCulture),
         _ => shape.Scalar?.Format(value),
@@ -150,7 +151,8 @@ internal sealed class Fingerprint(TypedValueSerializer serializer, bool isSecond
             items.Add(one.ToArray());
         }
 
-        // The order of a set differs between processes. An interface may hold one, or a list.
+        // Sort the items of a set, whose order differs between processes. Check the runtime type, because an
+        // interface may hold a set or a list.
         var isSetOrDictionary = value.GetType().ArgumentsAs(Unordered) is not null;
         _needsSecond |= isSetOrDictionary && HasChosenOrder(shape);
         if ((isSetOrDictionary && !(isSecond && HasChosenOrder(shape)))

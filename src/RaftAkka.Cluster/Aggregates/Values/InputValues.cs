@@ -8,7 +8,7 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Values;
 
-/// <summary>Checks that the values of aggregates arrive whole. Thread-safe.</summary>
+/// <summary>Checks that the values of aggregates survive serialization intact. Thread-safe.</summary>
 internal sealed class InputValues(ExtendedActorSystem system)
 {
     private readonly ConcurrentDictionary<Type, bool> _hasIgnoredParts = new();
@@ -21,8 +21,9 @@ internal sealed class InputValues(ExtendedActorSystem system)
                 + "commands and events, and without ReadOnly.");
 
     /// <summary>
-    /// Serializes a value for another instance. Without Akka's transport information, the sender of an
-    /// <c>Ask</c> would lack this instance's address, and so mean another <c>Ask</c> there.
+    /// Serializes a value for another instance. Without Akka's transport information, a reference to the
+    /// sender of an <c>Ask</c> would lack this instance's address, and resolve to an unrelated <c>Ask</c>
+    /// there.
     /// </summary>
     public byte[] ToBinary(object value) => Serialization.WithTransport(
         system, (Serializer, value), static of => of.Serializer.ToBinary(of.value));

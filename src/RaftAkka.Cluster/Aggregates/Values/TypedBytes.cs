@@ -5,14 +5,14 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Cluster.Aggregates.Values;
 
-/// <summary>A command, query or answer as a typed value. Null has no name.</summary>
+/// <summary>A serialized command, query or answer. A null value has an empty name.</summary>
 internal record TypedBytes(string Name, byte[] Bytes)
 {
     public const int BytesMax = DecisionPlan.AnswerBytesMax;
 
     public static readonly TypedBytes Null = new("", []);
 
-    /// <exception cref="SerializationException">The value would not come back, or is too large.</exception>
+    /// <exception cref="SerializationException">The value would not round-trip, or is too large.</exception>
     public static TypedBytes Of(object? value, InputValues values)
     {
         if (value is null) return Null;
