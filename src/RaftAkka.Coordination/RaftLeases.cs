@@ -54,7 +54,8 @@ public sealed class RaftLeases : IExtension
 
         NodeRuntime.Of(system).OnStop(StopSteps.ReleaseLeases, ReleaseAsync);
 
-        // A given store may not be bootstrapped yet. Its node's membership is a lease, and reports failures.
+        // No self-test for a given store, which may not be bootstrapped yet. The node's membership is itself
+        // a lease, and reports failures.
         if (given is null && !Inspection.IsRunning) _ = TestUntilItWorksAsync(NewTestLease());
     }
 
@@ -79,7 +80,9 @@ public sealed class RaftLeases : IExtension
     internal static RaftLeases Start(ActorSystem system, GivenStore given) =>
         (RaftLeases)system.RegisterExtension(new Provider { Given = given });
 
-    /// <summary>Lengthens a lease's time to live where this node needs that.</summary>
+    /// <summary>
+    /// Raises a lease's time to live to this node's minimum, and the resolver's to <c>release-after</c>.
+    /// </summary>
     internal LeaseSettings Extend(LeaseSettings lease) =>
         Resolver.Extend(lease.WithTimeoutSettings(Extend(lease.TimeoutSettings)));
 
@@ -144,13 +147,14 @@ public sealed class RaftLeases : IExtension
 
     private Task ReleaseAsync()
     {
-        // The resolver's lease has to expire instead. Its holder may have downed itself, and the other side may not have asked yet.
+        // Let the resolver's lease expire instead of releasing it. Its holder may have downed itself, and the
+        // other side of the split may not have asked for it yet.
         Store.Find(Resolver.Name)?.Abandon();
 
         return Store.DisposeAsync().AsTask();
     }
 
-    /// <summary>The store of a node that hosts or chooses it itself.</summary>
+    /// <summary>A lease store that the node hosts or chooses itself.</summary>
     /// <param name="Client">Its client.</param>
     /// <param name="Place">The node's <see cref="DirectoryProof.Place"/>; null if it has no proof.</param>
     /// <param name="TimeToLiveMin">The shortest <c>heartbeat-timeout</c>, whatever the settings say.</param>
