@@ -26,10 +26,10 @@ namespace RaftAkka.Etcd;
 /// <summary>Serves etcd's v3 API beside a server of the key-value store.</summary>
 internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsyncDisposable
 {
-    // A node has five seconds for its whole stop.
+    // Kept short, because a node has five seconds for its whole shutdown.
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMilliseconds(500);
 
-    // The rest of a warm-up needs a leader, for which the start must not wait.
+    // Startup waits only this long for the warm-up, because the rest of it needs a leader.
     private static readonly TimeSpan WarmUpWait = TimeSpan.FromSeconds(1);
 
     /// <summary>The bytes that calls, streams and watchers hold.</summary>
@@ -38,19 +38,22 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     /// <summary>The number of leases that it renews for its connections.</summary>
     public int RenewedLeases => backend.Leases.Count;
 
-    /// <summary>Finds out where to listen, and that it is possible.</summary>
+    /// <summary>Resolves the addresses to listen on, and checks that they are free.</summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>
     public static Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address) =>
         FindFreeAsync(address, CannotListen);
 
-    /// <summary>The same for any web server, with its own exception for an address and a cause.</summary>
+    /// <summary>
+    /// The same check for any web server. <c>cannotListen</c> creates the exception to throw.
+    /// </summary>
     public static async Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(
         string address, Func<string, Exception, Exception> cannotListen)
     {
         try
         {
-            // Kestrel would listen on all addresses for a name other than localhost.
+            // Resolve the host here, because Kestrel would listen on all addresses for any name other than
+            // localhost.
             var host = Addresses.HostOf(address);
             var hosts = IPAddress.TryParse(host, out var literal)
                 ? [literal]
@@ -77,7 +80,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var addresses = await FindFreeAsync(options.Listen!).ConfigureAwait(false);
         var advertised = options.Advertise ?? Reachable(options.Listen!, addresses, server);
 
-        // As in etcd, but only where clients need it: a firewall may cover only IPv4.
+        // Listen on IPv6 too, as etcd does, but only if clients need it, because a firewall may cover only
+        // IPv4.
         if (addresses[0].Address.Equals(IPAddress.Any)
             && await HasOnlyIPv6Async(advertised).ConfigureAwait(false))
             addresses = await FindFreeAsync($"[::]:{addresses[0].Port}").ConfigureAwait(false);
@@ -178,7 +182,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         [$"It cannot listen on {address}: {refused.GetBaseException().Message}. Choose an address of "
             + "this machine that no other process uses."]);
 
-    // The default lifetime would take the process's signals from its application.
+    // The default host lifetime would intercept the signals that are meant for the application.
     internal sealed class NoSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

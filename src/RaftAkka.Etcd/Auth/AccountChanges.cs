@@ -9,7 +9,9 @@ using User = RaftAkka.Etcd.Proto.Accounts.Types.User;
 
 namespace RaftAkka.Etcd.Auth;
 
-/// <summary>etcd's rules for changes of users and roles. A new password ends the user's tokens.</summary>
+/// <summary>
+/// etcd's rules for changing users and roles. A new password invalidates the user's tokens.
+/// </summary>
 internal static class AccountChanges
 {
     public const string RecordName = RecordTable.AccountsName;
@@ -17,7 +19,10 @@ internal static class AccountChanges
     // A token holds the name, and must fit into an HTTP header.
     public const int NameLengthMax = 512;
 
-    /// <summary>Reads the record. Only a native administrator can spoil it, which locks all out.</summary>
+    /// <summary>
+    /// Parses the accounts record. A corrupt record locks everyone out, but only an administrator on the
+    /// native port can corrupt it.
+    /// </summary>
     public static Accounts Parse(byte[]? record)
     {
         try
@@ -116,7 +121,7 @@ internal static class AccountChanges
     }
 
     /// <summary>
-    /// Gives imported users their first secrets. Each server imports by itself, so they cannot be random.
+    /// Gives imported users their first secrets. Each server imports independently, so they cannot be random.
     /// </summary>
     public static void DeriveSecrets(this Accounts all)
     {
@@ -126,7 +131,10 @@ internal static class AccountChanges
         all.HasDerivedSecrets = all.Users.Count > 0;
     }
 
-    /// <summary>Otherwise a reader of any snapshot of the old etcd could sign tokens.</summary>
+    /// <summary>
+    /// Replaces derived secrets with random ones. Otherwise anyone with a snapshot of the old etcd could sign
+    /// tokens.
+    /// </summary>
     /// <returns>The new record.</returns>
     public static byte[]? ReplaceDerivedSecrets(byte[]? record)
     {
@@ -141,7 +149,7 @@ internal static class AccountChanges
     {
         var list = all.Role(role).Permissions;
 
-        // A role from etcd can have several for the same keys.
+        // A role imported from etcd can have several permissions for the same keys.
         var matches = list.Where(one => one.Key == key && one.RangeEnd == end).ToList();
         foreach (var match in matches) list.Remove(match);
         return matches.Count > 0;

@@ -4,13 +4,15 @@ using RaftAkka.Access;
 
 namespace RaftAkka.Etcd.Auth;
 
-/// <summary>The other side of one connection.</summary>
+/// <summary>The client of one connection.</summary>
 /// <param name="host">Its address, or for IPv6 its network.</param>
 internal sealed class CallOrigin(IPAddress host)
 {
     public IPAddress Host => host;
 
-    /// <summary>What the rules permit to its certificate; null if the endpoint asks for none.</summary>
+    /// <summary>
+    /// What the access rules grant to its certificate; null if the endpoint requires no certificate.
+    /// </summary>
     public Grant? Grant { get; init; }
 
     /// <summary>The common name of that certificate, which is the user of calls without a token.</summary>

@@ -17,7 +17,7 @@ internal sealed class Authenticator : IGuardedMachine, IDisposable
         "raft.etcd.skip-auth is on, so this server's etcd endpoint ignores users. Set root's password, and "
         + "restart the server without that setting.";
 
-    // Calls notice a change at once. This periodic check is for idle streams.
+    // Each call checks for account changes. This timer does so for idle streams.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly EndpointRecords _records;
@@ -48,10 +48,10 @@ internal sealed class Authenticator : IGuardedMachine, IDisposable
 
     public string LoginRefusal => RecordTable.LoginRefusal;
 
-    /// <summary>The time by which tokens age, in seconds of Unix time.</summary>
+    /// <summary>The clock for token expiry, in Unix seconds.</summary>
     public static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 
-    /// <summary>Takes over the newest known accounts, and marks all earlier rights as outdated.</summary>
+    /// <summary>Applies the newest known accounts, and marks all earlier rights as outdated.</summary>
     /// <returns>The version of the records that is now in effect.</returns>
     public long Update()
     {
@@ -66,10 +66,10 @@ internal sealed class Authenticator : IGuardedMachine, IDisposable
         }
     }
 
-    /// <summary>As in etcd, a token names the user, or else the certificate does.</summary>
+    /// <summary>As in etcd, the user comes from the token, or else from the certificate.</summary>
     /// <param name="origin">The connection.</param>
     /// <param name="token">The call's token; null if it has none.</param>
-    /// <param name="began">The start of the call, at which the token's age counts.</param>
+    /// <param name="began">The call's start time, at which the token's age is checked.</param>
     public Rights RightsOf(CallOrigin origin, string? token, long began)
     {
         lock (_gate)

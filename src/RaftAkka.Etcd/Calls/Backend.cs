@@ -16,8 +16,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>
-/// What all calls share. They reach the cluster through one client, whose session applies a write once,
-/// however often a change of leader makes the client send it.
+/// The state that all calls share. They reach the cluster through one client, whose session applies each
+/// write only once, even if leader changes make the client resend it.
 /// </summary>
 internal sealed class Backend : IAsyncDisposable
 {
@@ -61,7 +61,8 @@ internal sealed class Backend : IAsyncDisposable
         Memory = new MemoryBudget(() => calls.Bytes);
         Streams = new MemoryBudget(() => calls.Bytes * 3 / 4, Memory);
 
-        // Streams stay open while the store fills, and their events must still fit then.
+        // Limit open streams to half, because they stay open while the store grows, and their events must
+        // still fit.
         OpenStreams = new MemoryBudget(() => Math.Min(Streams.Max, calls.Planned) / 2, Streams);
         Renewals = new MemoryBudget(() => renewals.Planned);
         Guests = new MemoryBudget(() => renewals.Planned / 4);
@@ -74,8 +75,8 @@ internal sealed class Backend : IAsyncDisposable
     }
 
     /// <summary>
-    /// Whether native clients cannot get past passwords. An application's machine around the store hides from
-    /// the servers that those are on, and which commands change users.
+    /// Whether clients of the native port cannot bypass passwords. If an application wraps the store in its
+    /// own state machine, the servers cannot see that passwords are on, or which commands change users.
     /// </summary>
     public bool GuardsNativePort => _guardsNativePort();
 
@@ -86,7 +87,8 @@ internal sealed class Backend : IAsyncDisposable
     public LocalMember Member { get; }
 
     /// <summary>
-    /// It has all rights, so a caller's requests go through its <see cref="EndpointCall"/>.
+    /// The endpoint's client. It has all rights, so a caller's requests must go through their
+    /// <see cref="EndpointCall"/>.
     /// </summary>
     public RaftClient Client { get; }
 
@@ -114,24 +116,34 @@ internal sealed class Backend : IAsyncDisposable
 
     public ChangeFeed Feed { get; }
 
-    /// <summary>Writes that also read queue here, as many as the memory has room for their results.</summary>
+    /// <summary>
+    /// Limits concurrent writes that also read, to as many as there is memory for their results.
+    /// </summary>
     public SemaphoreSlim AnswerSlots { get; }
 
     public MemoryBudget Memory { get; }
 
-    /// <summary>The part of the memory for calls without an end, so that others always find room.</summary>
+    /// <summary>
+    /// The part of <c>Memory</c> for streaming calls, limited so that other calls always have room.
+    /// </summary>
     public MemoryBudget Streams { get; }
 
-    /// <summary>What open streams and watchers may take of that. The rest is for their events.</summary>
+    /// <summary>
+    /// The part of <c>Streams</c> for open streams and watchers. The rest is for their events.
+    /// </summary>
     public MemoryBudget OpenStreams { get; }
 
-    /// <summary>For streams of renewals. It is apart, so that no other load lets leases expire.</summary>
+    /// <summary>
+    /// A separate budget for lease renewal streams, so that other load cannot make leases expire.
+    /// </summary>
     public MemoryBudget Renewals { get; }
 
-    /// <summary>For callers without a role. It is apart, so that they take nothing from the others.</summary>
+    /// <summary>
+    /// A separate budget for callers without a role, so that they take no memory from other callers.
+    /// </summary>
     public MemoryBudget Guests { get; }
 
-    /// <summary>What their streams may take of that.</summary>
+    /// <summary>The part of <c>Guests</c> for streams.</summary>
     public MemoryBudget GuestStreams { get; }
 
     /// <summary>
@@ -142,14 +154,14 @@ internal sealed class Backend : IAsyncDisposable
     /// <summary>Completes when the store has etcd's first revision, and the users are known.</summary>
     public Task Opened { get; }
 
-    /// <summary>Completes when the endpoint has made its own first calls, if it makes any.</summary>
+    /// <summary>Completes when the endpoint's warm-up calls have ended, if it makes any.</summary>
     public Task WarmedUp { get; set; } = Task.CompletedTask;
 
     public CancellationToken Stopping { get; }
 
     /// <summary>
-    /// Call before a caller's request goes to the leader. Until the first record, requests have no
-    /// guard, so only the leader can tell that there still are no users.
+    /// Call before a caller's request goes to the leader. Until the first record exists, requests carry no
+    /// <c>Guard</c>, so this asks the leader whether there are still no users.
     /// </summary>
     public async ValueTask PrepareAsync(TimeSpan timeout, CancellationToken stop)
     {

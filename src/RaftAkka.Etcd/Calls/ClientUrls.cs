@@ -53,12 +53,14 @@ internal sealed class ClientUrls(Backend backend)
         var urls = (await AskAsync(StatusTimeout, stop)).DistinctBy(one => NameOf(one.Server))
             .ToDictionary(one => NameOf(one.Server), one => one.EndpointUrl);
 
-        // A server answers a moment before its endpoint listens, so one answer without a URL proves nothing.
+        // A server responds shortly before its endpoint listens, so remove a URL only after two responses
+        // without it.
         var empty = urls.Keys.Where(name => urls[name] == "").ToHashSet();
         var gone = Interlocked.Exchange(ref _withoutEndpoint, empty).Intersect(empty).ToList();
         foreach (var name in gone) _reported.TryRemove(name, out _);
 
-        // Only the leader's members are certainly the latest.
+        // Only the leader removes the URLs of former members, because only its member list is certainly
+        // current.
         var members = backend.Member.View.Roster.Select(member => NameOf(member.Server)).ToList();
         if (backend.Member.IsLeader)
             gone.AddRange(backend.Records.Current.Records.Keys.Except(members)
@@ -73,6 +75,6 @@ internal sealed class ClientUrls(Backend backend)
     private string? Recorded(string name) =>
         backend.Records.Current.Find(name) is { } record ? Encoding.UTF8.GetString(record.Value) : null;
 
-    // By the member id, which differs in a cluster that was restored from this one's backup.
+    // Records are named by member id, which differs in a cluster restored from this cluster's backup.
     private string NameOf(ServerId server) => $"{Prefix}{backend.Member.IdOf(server):x}";
 }

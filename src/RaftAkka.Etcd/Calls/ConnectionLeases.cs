@@ -4,8 +4,8 @@ using RaftAkka.KeyValue.Etcd;
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>
-/// Renews the leases that the endpoint has granted for callers of a lock or an election who named none. etcd
-/// lets such a lease expire, so that a second caller gets a lock which the first still believes it holds.
+/// Renews the leases that the endpoint grants when a lock or election call specifies no lease. etcd lets such
+/// a lease expire, so a second caller can get a lock that the first believes it still holds.
 /// </summary>
 /// <param name="interval">The time between two renewals.</param>
 /// <param name="stopping">Canceled when the endpoint stops.</param>
@@ -39,7 +39,7 @@ internal sealed class ConnectionLeases(TimeSpan interval, CancellationToken stop
     {
         try
         {
-            // The renewal comes first, because it does not queue behind other calls.
+            // Renew before reading the lease, because a renewal does not queue behind other calls.
             await store.RenewAsync(lease, stop);
             return (await store.GetLeaseAsync(lease, withKeys: false, stop)).Lease is { Lease.KeyCount: > 0 };
         }

@@ -6,8 +6,8 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>
-/// Who makes a call. The rights come from the endpoint's copy of the accounts, which may lag. So a refusal
-/// first asks the leader, and a permitted request has a <see cref="Guard"/>.
+/// The caller of one call. Its rights come from the endpoint's copy of the accounts, which may be stale. So
+/// the leader is consulted before a refusal, and a permitted request carries a <see cref="Guard"/>.
 /// </summary>
 /// <param name="backend">The endpoint's client and accounts.</param>
 /// <param name="origin">The connection.</param>
@@ -38,13 +38,14 @@ internal sealed class EndpointCaller(
         }
     }
 
-    /// <summary>Settles the rights at the start of a call. Most calls do not wait here.</summary>
+    /// <summary>Determines the caller's rights at the start of a call. Most calls do not wait here.</summary>
     public async ValueTask AdmitAsync(Admission admission, CancellationToken stop)
     {
         if (admission == Admission.Login && (!IsGuest || _rights.Refusal is not null)) return;
 
-        // A restarted server has only its snapshot, until a leader commits the rest of its log. One that
-        // has never had a leader has no data, and SendAsync checks what it gets from others.
+        // Wait for the endpoint to open, because a restarted server has only its snapshot until a leader
+        // commits the rest of its log. A server that has never had a leader has no data, and SendAsync checks
+        // the replies that it gets from other servers.
         var isOpen = backend.Opened.IsCompletedSuccessfully || backend.Options.SkipAuth;
         if (!isOpen && (admission == Admission.Unguarded
             || (admission == Admission.Guarded && backend.Member.View.Term != Term.Zero)))
@@ -104,7 +105,7 @@ internal sealed class EndpointCaller(
         if (Rights is var rights && !rights.Permit(role, request)) throw rights.Denial;
     }
 
-    /// <summary>The same, but only the leader's accounts refuse a user.</summary>
+    /// <summary>As <c>Check</c>, but fetches the leader's accounts before it refuses a user.</summary>
     public async ValueTask CheckAsync(Roles role, byte[] request, CancellationToken stop)
     {
         if (Rights is { User: not null } known && !known.Permit(role, request))
@@ -112,7 +113,9 @@ internal sealed class EndpointCaller(
         Check(role, request);
     }
 
-    /// <summary>Checks a request and sends it, again if the store has had newer accounts.</summary>
+    /// <summary>
+    /// Checks a request and sends it. If the store has newer accounts, it checks and sends it again.
+    /// </summary>
     public async ValueTask<ReadOnlyMemory<byte>> SendAsync(
         Roles role, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> send,
         CancellationToken stop)

@@ -18,10 +18,11 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
     private volatile RecordTable _newest = RecordTable.Empty;
     private Task _fetch = Task.CompletedTask;
 
-    /// <summary>The newest table that the own server has applied, or the leader has sent.</summary>
+    /// <summary>The newest table that the local server has applied, or the leader has sent.</summary>
     public RecordTable Current => Learn((server.Machine as KeyValueMachine)?.State.Records ?? _newest);
 
-    // Simultaneous changes would each hold a copy of the table, and all but one would have to be repeated.
+    // Serializes changes. Concurrent ones would each hold a copy of the table, and all but one would be
+    // retried.
     private SemaphoreSlim Turn { get; } = new(1);
 
     /// <summary>Reads the table linearizably.</summary>
@@ -32,7 +33,9 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
         await CatchUpAsync(ReplyReader.Revision(reply) ?? 0, stop);
     }
 
-    /// <summary>Gets a version that the cluster has. If the own server lags, a command reads it.</summary>
+    /// <summary>
+    /// Catches up to a version that the cluster has. If the local server lags, a command fetches the table.
+    /// </summary>
     public async Task CatchUpAsync(long version, CancellationToken stop)
     {
         while (Current.Version < version)
@@ -43,7 +46,9 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
         }
     }
 
-    /// <summary>Polls for changes, and has the records of their time before it returns them.</summary>
+    /// <summary>
+    /// Polls for changes, and updates the records to at least the time of those changes before it returns.
+    /// </summary>
     public async Task<ReadOnlyMemory<byte>> PollAsync(byte[] query, Task opened, CancellationToken stop)
     {
         await opened;
@@ -57,7 +62,8 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
                 continue;
             }
 
-            // Without a guard, changes that the own server lacks may be from after the first record.
+            // Without a guard, changes that the local server lacks may be newer than the first record, so
+            // refresh first.
             var (next, own) = (ReplyReader.NextCursor(reply), (server.Machine as KeyValueMachine)?.Revision);
             if (guarded != query || next.After + Math.Sign(next.Skipped) <= own) return reply;
 

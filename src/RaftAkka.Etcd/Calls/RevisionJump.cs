@@ -7,9 +7,9 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>
-/// The revision to which a restore or a recovery has moved the store. It has no changes, so a watch can begin
-/// there, although the store's history begins after it. A snapshot cannot distinguish such a revision from
-/// one whose changes were dropped. So the endpoints replicate it as a record.
+/// The revision to which a restore or a recovery has advanced the store. That revision has no changes, so a
+/// watch can start there, although the store's history starts after it. A snapshot cannot distinguish it from
+/// a revision whose changes were dropped, so the endpoints replicate it as a record.
 /// </summary>
 internal sealed class RevisionJump(Backend backend, LocalGroup server)
 {
@@ -24,11 +24,14 @@ internal sealed class RevisionJump(Backend backend, LocalGroup server)
     /// <summary>The revision from which the history serves a watch that starts at the given one.</summary>
     public long FirstChangeFrom(long start) => start == Revision ? start + 1 : start;
 
-    /// <summary>What a compacted watch is told, given the revision with which the history begins.</summary>
+    /// <summary>The revision to report to a compacted watch, given the history's first revision.</summary>
     public long Readable(long first) =>
         first == Revision + 1 && first > backend.Member.Revision ? first - 1 : first;
 
-    /// <summary>Writes the record, if the own server has applied a jump. A loss always restarts it.</summary>
+    /// <summary>
+    /// Writes the record if the local server has applied a jump. Once is enough, because a restore or a
+    /// recovery always restarts the server.
+    /// </summary>
     public async Task ReplicateAsync()
     {
         await backend.Opened;

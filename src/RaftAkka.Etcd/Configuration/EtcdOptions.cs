@@ -12,7 +12,7 @@ using RaftAkka.Tls;
 namespace RaftAkka.Etcd.Configuration;
 
 /// <summary>
-/// The options of an etcd endpoint. They start as the server's HOCON has them in <c>raft.etcd</c>.
+/// The options of an etcd endpoint. Their initial values come from <c>raft.etcd</c> in the server's HOCON.
 /// </summary>
 public sealed partial class EtcdOptions
 {
@@ -34,8 +34,8 @@ public sealed partial class EtcdOptions
     public string? Listen { get; set; }
 
     /// <summary>
-    /// The address, <c>host:port</c>, that the member list names. Default: <see cref="Listen"/>; for a
-    /// wildcard, with the server's own host.
+    /// The address, <c>host:port</c>, shown in the member list. Default: <see cref="Listen"/>, with the
+    /// server's own host in place of a wildcard.
     /// </summary>
     public string? Advertise { get; set; }
 
@@ -73,8 +73,8 @@ public sealed partial class EtcdOptions
     public int TransactionOperationsMax { get; set; } = KeyValueLimits.OperationsMax;
 
     /// <summary>
-    /// The bytes of memory for open calls and watches, at least 32 MiB. One answer can have a fifth of
-    /// them. Default: 0, a quarter of the heap, and less as the store fills.
+    /// The memory for open calls and watches, in bytes, at least 32 MiB. One response can use a fifth of it.
+    /// Default: 0, which means a quarter of the heap, and less as the store fills.
     /// </summary>
     public long MemoryMax { get; set; }
 
@@ -84,14 +84,16 @@ public sealed partial class EtcdOptions
     public int ConnectionsMax { get; set; }
 
     /// <summary>
-    /// How often an idle watcher with <c>progress_notify</c> hears of its progress. Default: 10 s.
+    /// How often an idle watcher with <c>progress_notify</c> gets a progress notification. Default: 10 s.
     /// </summary>
     public TimeSpan ProgressInterval { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The TLS of an endpoint without client certificates; otherwise null.</summary>
     internal TlsSettings? OwnTls { get; private set; }
 
-    /// <summary>Whether the endpoint makes its first calls itself, to compile their code.</summary>
+    /// <summary>
+    /// Whether the endpoint sends itself warm-up calls, so that their code is JIT-compiled early.
+    /// </summary>
     internal bool WarmsUp { get; set; }
 
     /// <summary>How often the endpoint renews the lease of a lock whose caller has named none.</summary>
@@ -105,7 +107,9 @@ public sealed partial class EtcdOptions
     // As in etcd, a request that is a little too large is still read, so that it gets etcd's own error.
     internal int MessageBytesMax => RequestBytesMax + (MiB / 2);
 
-    /// <summary>The endpoint's shares of a heap. Renewals of leases have a quarter in addition.</summary>
+    /// <summary>
+    /// The endpoint's shares of a heap. Lease renewals get an extra quarter of the calls' share.
+    /// </summary>
     internal (MemoryShare Calls, MemoryShare Renewals) SharesOf(long heap)
     {
         var (bytes, weight) = MemoryMax > 0 ? (MemoryMax, 0) : (Math.Max(MemoryMin, heap / 4), 2);
