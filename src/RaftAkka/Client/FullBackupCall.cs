@@ -5,7 +5,10 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Client;
 
-/// <summary>A request for a full backup in the cluster's target. Its result is the object's name.</summary>
+/// <summary>
+/// A request to write a full backup to the cluster's backup target. Its result is the name of the stored
+/// object.
+/// </summary>
 /// <param name="id">A random number, not negative.</param>
 /// <param name="timeout">How long to wait for the backup.</param>
 internal sealed class FullBackupCall(long id, TimeSpan timeout) : AdminCall<string>(timeout)
@@ -29,7 +32,7 @@ internal sealed class FullBackupRequest(
         FullBackupCall call, RaftClientSettings settings, IServers servers, string[] known) =>
         Akka.Actor.Props.Create(() => new FullBackupRequest(call, settings, servers, known));
 
-    // The call's timeout suits a large upload, so a cluster that is down must end it earlier.
+    // The call's timeout is long enough for a large upload, so fail earlier if no leader responds.
     protected override void Begin()
     {
         if (Now - _answeredAt > Settings.Timeout) GiveUp(NoLeaderWithin(Settings.Timeout));

@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Client;
 
-/// <summary>A request to found the cluster. Its result says whether it did.</summary>
+/// <summary>A request to bootstrap the cluster. Its result is true if this call bootstrapped it.</summary>
 internal sealed class InitCall(TimeSpan timeout) : AdminCall<bool>(timeout)
 {
     public const string Unknown = "It is unknown whether this call has bootstrapped the cluster.";
@@ -22,8 +22,9 @@ internal sealed class InitCall(TimeSpan timeout) : AdminCall<bool>(timeout)
 }
 
 /// <summary>
-/// Repeats an <see cref="InitCall"/> to one seed while that answers, until the cluster has a leader. The
-/// seed's status comes first: it shows a leader, and whether the seed's release knows the request.
+/// Repeats an <see cref="InitCall"/> to one seed, as long as that seed responds, until the cluster has a
+/// leader. It first asks for the seed's status, which shows whether there is a leader and whether the seed's
+/// release supports the request.
 /// </summary>
 internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IServers servers)
     : RequestActor(call.Outcome, call.Timeout, servers)
@@ -101,7 +102,7 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
 
     private void OnExists()
     {
-        // A lost answer may have said that the founding began.
+        // If a reply was lost, it is unknown whether this call began the bootstrap.
         if (_isFounding || _unanswered == 0) call.Complete(_isFounding);
         else GiveUp("The cluster exists, but a server's answer was lost.");
     }

@@ -19,12 +19,12 @@ internal abstract class LeaderRequest<TResult>(
 
     protected RaftClientSettings Settings => settings;
 
-    /// <summary>Whether a leader may have got the request.</summary>
+    /// <summary>Whether a leader may have received the request.</summary>
     protected bool WasSent { get; private set; }
 
     protected abstract object Request { get; }
 
-    /// <summary>Handles the answers that only this request has.</summary>
+    /// <summary>Handles the replies that are specific to this type of request.</summary>
     protected abstract void OnResult(object message);
 
     protected override void Begin()

@@ -4,9 +4,9 @@ using RaftAkka.Client.Connections;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// The server in the client's own process. It gets the client's polls, except those of
-/// <c>PollsAtLeader</c>, because the log already brings it every change. It refuses them while it is cut off
-/// or behind, and then other servers get them.
+/// The server in the client's own process. The client sends it all long polls except those that
+/// <c>PollsAtLeader</c> selects, because replication already brings this server every change. While it is
+/// partitioned or lagging, it refuses polls, and the client sends them to other servers.
 /// </summary>
 internal sealed class LocalReader(ClientContext context, CommandSession session, Action<IActorRef> watch)
 {

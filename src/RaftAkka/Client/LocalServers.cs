@@ -8,7 +8,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Finds a client's servers: one in this process without a socket, the others through Akka.Remote.
+/// Finds a client's servers. It reaches a server in this process without a socket, and the others through
+/// Akka.Remote.
 /// </summary>
 /// <param name="own">The client's host.</param>
 /// <param name="settings">The client's settings.</param>
@@ -16,7 +17,10 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
 {
     private readonly RemoteServers _remote = new(own.System, settings.ServerSystem, settings.Group);
 
-    /// <summary>Whether a server runs in the client's host or, if that has none, in this process.</summary>
+    /// <summary>
+    /// Whether the server at an address runs in the client's host or, if that host has no server, in this
+    /// process.
+    /// </summary>
     public bool IsLocal(string address) =>
         own.Groups.HasServer ? IsInOwnHost(address) : At(address) is LocalLink;
 
@@ -26,13 +30,14 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
 
     public ICanTell At(string address)
     {
-        // A host without remoting has one server, whatever address its log names.
+        // A host without remoting has only one server, so ignore the address, which may come from the log.
         if (!own.IsRemote) return Sessions(own);
 
         var host = HostShare.All
             .Find(share => share.Server?.Group == settings.Group && share.Host.IsAt(address))?.Host;
 
-        // If a handshake would fail, the client tries it, so that it learns the reason.
+        // If a TLS handshake would fail, use the network anyway, so that the client gets the handshake's
+        // error.
         if (host is null || host.System.Name != settings.ServerSystem
             || (host != own && !host.Certificates.WouldAccept(own.Certificates, Addresses.HostOf(address))))
             return _remote.At(address);

@@ -7,8 +7,8 @@ using RaftAkka.Wire;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// The batches with calls that have no outcome yet. A batch is sent again, perhaps to another server, until each of its
-/// calls has one.
+/// The batches that contain unfinished calls. A batch is resent, perhaps to another server, until each of its
+/// calls has an outcome.
 /// </summary>
 internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backoff backoff, Witnesses witnesses)
 {
@@ -45,8 +45,9 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
 
         for (; waiting.Count > 0 && inFlight < inFlightMax; inFlight++)
         {
-            // A batch costs all servers as much as a hundred of its commands. So a partial batch waits for the next answer
-            // if two others are in flight: one that the servers handle, and one that is already queued there.
+            // For the servers, a batch's overhead equals the cost of a hundred commands. So hold back a
+            // partial batch until the next reply if two batches are in flight: one being processed, and one
+            // queued behind it.
             if (inFlight >= PartialBatchesMax && !_packer.HasFullBatch(leader, waiting, kind)) return;
 
             var batch = new OutgoingBatch(session) { IsUrgent = isUrgent };
@@ -57,7 +58,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         }
     }
 
-    /// <summary>Sends one batch of waiting queries to a server that need not lead.</summary>
+    /// <summary>Sends one batch of waiting queries to a server that need not be the leader.</summary>
     public bool TrySendToReader(Connection reader, WaitingCalls waiting, ReadConsistency consistency)
     {
         var batch = new OutgoingBatch(session: null) { Consistency = consistency, Reader = reader.Server };
@@ -68,7 +69,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         return true;
     }
 
-    /// <summary>The number of unanswered batches at a server that need not lead.</summary>
+    /// <summary>The number of unanswered batches that <c>TrySendToReader</c> has sent to a server.</summary>
     public int CountInFlight(ServerId reader)
     {
         var count = 0;
@@ -77,7 +78,10 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         return count;
     }
 
-    /// <summary>Sends every batch of the earlier leader to the new one, unless it is the same and still works on it.</summary>
+    /// <summary>
+    /// Resends the previous leader's batches to the new leader, except those that it reports as still in
+    /// progress, which happens if it is the same server.
+    /// </summary>
     public void ResendAll(Connection leader)
     {
         foreach (var batch in _toLeader.ToArray())
@@ -119,10 +123,10 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         else Send(to, batch);
     }
 
-    /// <summary>Lets the open queries of a batch join new batches, before all other queries.</summary>
+    /// <summary>Requeues a batch's open queries ahead of all others, to be packed into new batches.</summary>
     /// <remarks>
-    /// A server ends an answer that gets too large. If the batch were sent again, its queries would get their
-    /// results a few at a time, with a pause before each try.
+    /// A server truncates a reply that gets too large. If the same batch were resent, its queries would get
+    /// their results a few at a time, with a pause before each try.
     /// </remarks>
     public void PackAnew(OutgoingBatch queries)
     {
@@ -133,7 +137,8 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         context.ScheduleFlush();
     }
 
-    // An answer that exceeds the client's frame breaks the connection, and would do so at each retry.
+    // Repack into smaller batches: a reply that exceeds the client's frame size breaks the connection, and
+    // would do so at each retry.
     private void Split(OutgoingBatch queries)
     {
         _packer.ExpectLargeResults();
@@ -155,7 +160,10 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     /// <summary>The batch of an unanswered try; null if there is none.</summary>
     public OutgoingBatch? Find(long number) => _tries.GetValueOrDefault(number);
 
-    /// <summary>Ignores the answer to a try of queries. If it was the latest, the leader gets another.</summary>
+    /// <summary>
+    /// Ignores the reply to one try of a query batch. If that was the latest try, resends the batch to the
+    /// leader.
+    /// </summary>
     public void Discard(long number, Connection? leader)
     {
         if (!_tries.Remove(number, out var batch) || !batch.OnAnswered(number)) return;
@@ -186,7 +194,8 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
             case RefusalReason.NotLeader or RefusalReason.Busy:
                 break;
 
-            // This includes a reason that this release does not know, which proves nothing.
+            // An unknown reason also ends up here, because it does not prove that the batch is not in the
+            // log.
             case RefusalReason.LeadershipLost:
             default:
                 batch.LeaveUnknown();
@@ -200,7 +209,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         batch.RetryAt(context.Now + (waits ? backoff.After(batch.Refusals) : TimeSpan.Zero));
     }
 
-    /// <summary>Ends a call that cannot succeed with another try now.</summary>
+    /// <summary>Fails a call that an immediate retry would not help.</summary>
     public void End(
         ClientCall call, OutgoingBatch batch, string why, FailureKind kind = FailureKind.Permanent)
     {
@@ -254,7 +263,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         context.ScheduleFlush();
     }
 
-    // The server's part belongs to one trace, although the batch may have commands of others.
+    // The server's spans can belong to only one trace, so use the trace of the first call that has one.
     private static string TraceParentOf(OutgoingBatch batch)
     {
         if (!Traces.IsListening) return "";

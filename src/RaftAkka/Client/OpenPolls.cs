@@ -8,16 +8,19 @@ using RaftAkka.Protocol.Sessions;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// The client's long polls. One server at a time keeps each of them until it has something new. A poll has no deadline: if its
-/// server fails or refuses it, it is sent again, perhaps to another one.
+/// The client's long polls. Each poll waits at one server until that server has new data. A poll has no
+/// deadline: if its server fails or refuses it, the client resends it, perhaps to another server.
 /// </summary>
 internal sealed class OpenPolls(ClientContext context, Readers readers, LocalReader local, WakeTimer timer)
 {
-    /// <summary>How often the client looks for polls to send again, unless all of them just wait.</summary>
+    /// <summary>
+    /// How often the client checks for polls to resend. It checks less often while all polls are waiting
+    /// normally at their servers.
+    /// </summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
-    // A busy server has as many polls as it can keep, and makes room within seconds. One without a leader finds another soon, of
-    // which the client hears.
+    // The delay after a refusal. A server at its limit of polls has room again within seconds. A server
+    // without a leader soon finds one, and the client then retries at once.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly Queue<ClientCall> _unsent = new();
@@ -37,7 +40,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         context.ScheduleFlush();
     }
 
-    /// <summary>The client has found a leader, which gets the polls of the earlier one.</summary>
+    /// <summary>Call when the client has found a leader. Moves the previous leader's polls to it.</summary>
     public void OnLeaderFound(Connection leader)
     {
         _leader = leader;
@@ -46,7 +49,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
     }
 
     /// <summary>
-    /// The leader's polls stay there: if it is alive, it still answers them. They move when the client has found the next one.
+    /// Leaves the polls at the former leader, which still answers them if it is alive. They move when the
+    /// client has found the next leader.
     /// </summary>
     public void OnLeaderLost() => _leader = null;
 
@@ -57,7 +61,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         if (lost.Count > 0) Recall(poll => lost.Contains(poll.At));
     }
 
-    /// <summary>The client's actor at the server in this process has stopped.</summary>
+    /// <summary>Call when the client's session actor at the server in this process has stopped.</summary>
     public void OnLocalStopped(IActorRef session)
     {
         local.OnStopped();
@@ -80,7 +84,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         }
     }
 
-    /// <summary>Sends polls again that were refused, or whose server does not answer.</summary>
+    /// <summary>Resends the polls that were refused, or whose server does not respond.</summary>
     public void OnTick()
     {
         local.KeepAlive();
@@ -98,7 +102,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
     {
         var soonest = context.Now + CheckInterval;
 
-        // The ticks also keep the connections to the other readers, and find those that are silent.
+        // Keep ticking often if some polls are unsent, or if any server may answer queries: the ticks also
+        // keep the connections to those servers alive, and detect unresponsive ones.
         if (_sent.Count < Count || readers.AnswerAllQueries) return soonest;
 
         var due = local.NextDue;
@@ -106,7 +111,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         return due > soonest ? due : soonest;
     }
 
-    /// <summary>Finds the poll that an answer is for, which is then no longer open; none for a duplicate.</summary>
+    /// <summary>Finds and removes the poll that a reply belongs to; false for a duplicate reply.</summary>
     public bool TryTake(BatchResults results, [NotNullWhen(true)] out ClientCall? call)
     {
         call = _sent.Remove(results.Batch, out var poll) ? poll.Call : null;
@@ -153,7 +158,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         foreach (var call in all) end(call);
     }
 
-    // A server that has just refused a poll is not preferred, so that its next refusal brings a pause.
+    // Do not prefer a server that has just refused a poll. If it refuses again, the poll then waits for
+    // RetryDelay instead of being resent at once.
     private Connection? PreferredFor(ClientCall call) =>
         _leader?.AvoidedUntil <= context.Now && context.Settings.PollsAtLeader?.Invoke(call.Body.Span) == true
             ? _leader
@@ -174,7 +180,8 @@ internal sealed class OpenPolls(ClientContext context, Readers readers, LocalRea
         server.Tell(new SendQueries(number, payload, call.Consistency) { IsLongPoll = true });
     }
 
-    // A late answer to an earlier try is ignored: the next one says the same, and more.
+    // Requeues the lost polls. Late replies to their earlier tries are ignored, because the reply to the next
+    // try contains at least the same data.
     private void Recall(Func<SentPoll, bool> isLost)
     {
         foreach (var (number, poll) in _sent)

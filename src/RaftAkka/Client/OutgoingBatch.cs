@@ -21,7 +21,7 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     /// <summary>Whether its commands are urgent.</summary>
     public bool IsUrgent { get; init; }
 
-    /// <summary>What the answers of queries promise.</summary>
+    /// <summary>The consistency level of the queries.</summary>
     public ReadConsistency Consistency { get; init; }
 
     /// <summary>
@@ -29,7 +29,9 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     /// </summary>
     public ServerId? Reader { get; set; }
 
-    /// <summary>The first try of queries, if it has witnesses that the client has not given up.</summary>
+    /// <summary>
+    /// The first try of a query batch, while witnesses may still confirm it; otherwise null.
+    /// </summary>
     public WitnessedTry? Witnessed { get; set; }
 
     /// <summary>The calls in the order of their numbers, including those that have ended since.</summary>
@@ -48,8 +50,8 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     public IReadOnlyList<long> OpenTries => _openTries;
 
     /// <summary>
-    /// Whether a try may have put the batch into the log, or may still do so. If not, every try was refused for certain,
-    /// and none of the commands was applied.
+    /// Whether a try may have put the batch into the log, or may still do so. If false, every try was
+    /// definitely refused, and none of the commands was applied.
     /// </summary>
     public bool MayBeInLog => _wasLeftUnknown || _openTries.Count > 0;
 
@@ -60,7 +62,7 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     }
 
     /// <summary>Call when a try was answered.</summary>
-    /// <returns>Whether it was the latest one, so that the batch needs another if calls are still open.</returns>
+    /// <returns>True if it was the latest try, so the batch must be resent if calls are still open.</returns>
     public bool OnAnswered(long number)
     {
         _openTries.Remove(number);

@@ -8,8 +8,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// A client in a host of RaftAkka's. It does not depend on the application's remoting, and works after the
-/// application's actors have stopped.
+/// A client that runs in a host, an actor system that RaftAkka owns. It does not depend on the application's
+/// remoting, and still works after the application's actors have stopped.
 /// </summary>
 internal sealed class OwnClient
 {
@@ -18,7 +18,7 @@ internal sealed class OwnClient
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
     private static int _clients;
 
-    /// <summary>Starts a client in a host. If that throws, it has left the host.</summary>
+    /// <summary>Starts a client in a host. If the start throws, releases the share in the host.</summary>
     /// <param name="client">The client, which has not started.</param>
     /// <param name="settings">Its valid settings.</param>
     /// <param name="share">Its share in the host.</param>
@@ -29,7 +29,7 @@ internal sealed class OwnClient
         {
             if (share.Host.IsRemote) ClientSystem.Check(System);
 
-            // By this name, the host knows whose servers may answer the client.
+            // The host reads the group from this actor name, to know which servers may reply to the client.
             var name = $"{settings.Group}@client-{Interlocked.Increment(ref _clients)}";
             var servers = new LocalServers(share.Host, settings);
             client.StartActor(System, settings, servers.At, name, servers.IsLocal);
@@ -47,16 +47,20 @@ internal sealed class OwnClient
 
     public ActorSystem System { get; }
 
-    /// <summary>Ends when the client has stopped, and also its host if nothing else uses that.</summary>
+    /// <summary>
+    /// Completes when the client has stopped. If nothing else uses the client's host, it also waits for the
+    /// host to stop.
+    /// </summary>
     public Task Ended { get; }
 
     /// <summary>
-    /// Finds a client's host among those of its application that have the same settings of TLS and of the
-    /// transport: that of the group's server, or else one without a port, which is started if it is missing.
+    /// Chooses a host for a client, among the application's hosts with the same TLS and transport settings.
+    /// It prefers the host of the group's server. Otherwise it uses a host without a port, and starts one if
+    /// necessary.
     /// </summary>
     /// <param name="settings">The client's valid settings.</param>
     /// <param name="config">Its HOCON settings, such as those of TLS.</param>
-    /// <param name="listenOn">The host name to listen on, in a host of its own; null for none.</param>
+    /// <param name="listenOn">The host name on which a new, unshared host listens; null for none.</param>
     /// <param name="owner">The application.</param>
     public static HostShare HostFor(
         RaftClientSettings settings, Config config, string? listenOn, HostOwner owner)
@@ -75,7 +79,7 @@ internal sealed class OwnClient
     }
 
     /// <summary>Starts the client that the section <c>raft</c> of a configuration describes.</summary>
-    /// <param name="application">The actor system that gets the log of a new host.</param>
+    /// <param name="application">The actor system to which a new host forwards its log messages.</param>
     /// <param name="config">The configuration.</param>
     /// <param name="name">The client's name in error messages.</param>
     /// <param name="isAlone">Whether the client shares its host with no other.</param>
@@ -117,7 +121,8 @@ internal sealed class OwnClient
         var (host, system) = (share.Host, share.Host.System);
         if (!host.IsRemote || host.Asked is not { } asked) return false;
 
-        // Seeds that are no members may be addresses for clients only, which refuse a server's actor system.
+        // Share a server's host only if the client's seeds are all among the server's. Other seeds may be
+        // client-only addresses, which refuse connections from a server's actor system.
         var reachesServers = share.Server is { } server
             ? server.Group == client.Group && system.Name == client.ServerSystem
                 && !client.Seeds.Except(server.Seeds).Any()

@@ -5,8 +5,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Changes the members of a cluster while it serves: one change at a time, each through the log (§6). Every method is safe
-/// to repeat: a change that is already made has no effect. Safe to use from many threads.
+/// Changes the members of a running cluster: one change at a time, each through the log (§6). Every method is
+/// idempotent: a change that is already made has no effect. Safe to use from many threads.
 /// </summary>
 /// <remarks>
 /// Every method tries until its timeout, by default 10 seconds, to find a leader and get its answer. A change throws
@@ -22,14 +22,17 @@ public sealed class RaftAdminClient(RaftClient raft)
     private static readonly TimeSpan VerifyTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Founds a cluster from empty servers, once all of them answer, and waits for its leader.
-    /// Never call it at each start: after the loss of all disks, it would found an empty cluster.
+    /// Bootstraps a cluster from empty servers, once all of them answer, and waits for its leader. Never call
+    /// it at each start: after the loss of all disks, it would create an empty cluster.
     /// </summary>
-    /// <param name="progress">Gets what the call waits for, like the handler of <see cref="CaughtUpAsync"/>.</param>
+    /// <param name="progress">
+    /// Receives messages that say what the call is waiting for. It is invoked like the handler of
+    /// <see cref="CaughtUpAsync"/>.
+    /// </param>
     /// <param name="timeout">How long to try. Default: one minute.</param>
-    /// <param name="cancellationToken">Ends the wait, but not a founding that has begun.</param>
-    /// <returns>True if the call has founded the cluster; false if that existed.</returns>
-    /// <exception cref="MembersNotChangedException">Nothing was founded; the message says why.</exception>
+    /// <param name="cancellationToken">Ends the wait, but not a bootstrap that has begun.</param>
+    /// <returns>True if this call bootstrapped the cluster; false if it already existed.</returns>
+    /// <exception cref="MembersNotChangedException">No bootstrap began; the message says why.</exception>
     public Task<bool> InitAsync(
         IProgress<string>? progress = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -61,8 +64,8 @@ public sealed class RaftAdminClient(RaftClient raft)
         ChangeAsync([Joins(server, address, staysReplica)], timeout, cancellationToken);
 
     /// <summary>
-    /// Waits until an added server has caught up: until it is a voter, and no change is under way; or, for a replica, until
-    /// it has the leader's whole log.
+    /// Waits until an added server has caught up. A learner has caught up when it is a voter and no
+    /// membership change is in progress; a replica, when it has the leader's whole log.
     /// </summary>
     /// <param name="server">The server.</param>
     /// <param name="progress">
@@ -81,8 +84,8 @@ public sealed class RaftAdminClient(RaftClient raft)
     }
 
     /// <summary>
-    /// Removes a server for good. If it leads, it then transfers leadership. The server learns of its removal, and no
-    /// longer takes part in the cluster. Without effect if the server is removed already.
+    /// Removes a server permanently. If it is the leader, it then transfers leadership. The server learns of
+    /// its removal, and no longer takes part in the cluster. Has no effect if the server is already removed.
     /// </summary>
     /// <param name="server">The server.</param>
     /// <param name="timeout">How long to try.</param>
@@ -111,8 +114,8 @@ public sealed class RaftAdminClient(RaftClient raft)
         ChangeAsync([new MemberChange.SetAddress(server, address)], timeout, cancellationToken);
 
     /// <summary>
-    /// Sets a server's priority: the leader transfers leadership to a member with a greater one as soon as that member is
-    /// up to date.
+    /// Sets a server's priority. The leader transfers leadership to a member with a higher priority as soon
+    /// as that member is up to date.
     /// </summary>
     /// <param name="server">The server.</param>
     /// <param name="priority">Any number. Default 0.</param>
@@ -123,9 +126,9 @@ public sealed class RaftAdminClient(RaftClient raft)
         ChangeAsync([new MemberChange.SetPriority(server, priority)], timeout, cancellationToken);
 
     /// <summary>
-    /// Makes several changes in one step: all of them take effect, or none. This replaces several servers at once. Add the
-    /// new ones as learners first: a server that the cluster has never heard from cannot vote, and a voter that lags delays
-    /// the others.
+    /// Makes several changes atomically, for example to replace several servers at once. Add the new servers
+    /// as learners first: a server that the cluster has never heard from cannot vote, and a voter that lags
+    /// delays the others.
     /// </summary>
     /// <param name="changes">One or more changes.</param>
     /// <param name="timeout">How long to try.</param>
@@ -168,22 +171,24 @@ public sealed class RaftAdminClient(RaftClient raft)
     /// </summary>
     /// <param name="timeout">How long to try. Default: one minute.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="VerificationFailedException">The leader's release does not compare.</exception>
+    /// <exception cref="VerificationFailedException">
+    /// The leader's release does not support comparisons.
+    /// </exception>
     /// <exception cref="OutcomeUnknownException">No leader finished the comparison in time.</exception>
     public Task<ReplicaComparison> VerifyAsync(
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         raft.AskAsync(new VerifyCall(null, force: false, timeout ?? VerifyTimeout), cancellationToken);
 
     /// <summary>
-    /// Replaces the state of an outvoted server with a snapshot of the leader. Without effect if its state
-    /// is equal already.
+    /// Replaces the state of an outvoted server with a snapshot from the leader. Has no effect if the
+    /// server's state already matches.
     /// </summary>
     /// <param name="server">The server.</param>
-    /// <param name="force">Whether to take the leader's state even if no majority proves it right.</param>
+    /// <param name="force">Whether to use the leader's state even if no majority confirms it.</param>
     /// <param name="timeout">How long to try. Default: one minute.</param>
     /// <param name="cancellationToken">Ends the wait, but not a repair that has begun.</param>
     /// <returns>The comparison after the repair.</returns>
-    /// <exception cref="VerificationFailedException">It is not repaired; the message says why.</exception>
+    /// <exception cref="VerificationFailedException">The repair failed; the message says why.</exception>
     /// <exception cref="OutcomeUnknownException">The repair did not end in time, and may continue.</exception>
     public Task<ReplicaComparison> RepairAsync(
         ServerId server, bool force = false, TimeSpan? timeout = null,

@@ -25,10 +25,10 @@ namespace RaftAkka.Client;
 public sealed class RaftClient
     : IRaftClient, IOrderingClient, IUrgentClient, IChecksCommandClass, IAsyncDisposable, IDisposable
 {
-    // For a backup through an actor of the caller's, which may never answer.
+    // Limits a backup if the caller has supplied the client's actor, which may never reply.
     private static readonly TimeSpan BackupTimeoutMax = TimeSpan.FromDays(1);
 
-    // For a poll before the client is started, or through an actor of the caller's.
+    // Limits a poll before the client is started, or if the caller has supplied the client's actor.
     private static readonly TimeSpan PollTimeout = TimeSpan.FromDays(1);
 
     private readonly TimeSpan _timeout;
@@ -36,8 +36,9 @@ public sealed class RaftClient
     private readonly Action<ClientCall> _withdraw;
 
     /// <summary>
-    /// Makes a client over an actor that handles <see cref="ClientCall"/>: in tests, a probe. Stopping this client does not
-    /// stop the actor. A call that the actor never answers ends as unknown, one second after its timeout.
+    /// Creates a client that sends each <see cref="ClientCall"/> to the given actor, such as a test probe.
+    /// Stopping the client does not stop the actor. If the actor never answers a call, the call ends with an
+    /// unknown outcome one second after its timeout.
     /// </summary>
     /// <param name="actor">An actor in this process that answers the calls.</param>
     /// <param name="timeout">The default timeout of a call.</param>
@@ -47,8 +48,8 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Makes a client before there is an actor system for it. Its calls wait until <see cref="StartIn"/>, at most for
-    /// their timeouts, which then begin again.
+    /// Creates a client before its actor system exists. Calls wait for <see cref="StartIn"/>, at most for
+    /// their timeouts. The timeouts restart when the client starts.
     /// </summary>
     /// <param name="timeout">The default timeout of a call.</param>
     internal RaftClient(TimeSpan timeout)
@@ -63,8 +64,8 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Returns the client of the cluster in the section <c>raft</c> of an actor system's HOCON. The first
-    /// call starts it, like <see cref="StartBeside"/>. All callers share it, so do not dispose it.
+    /// Returns the client that the <c>raft</c> section of an actor system's HOCON configures. The first call
+    /// starts it, like <see cref="StartBeside"/>. All callers share it, so do not dispose it.
     /// </summary>
     /// <exception cref="RaftConfigurationException">The message lists the invalid settings.</exception>
     public static RaftClient For(ActorSystem system)
@@ -74,8 +75,8 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Starts a client in an actor system of its own, so the caller's keeps its serializers and needs no
-    /// remoting. The client logs to the caller's actor system, and stops after that system's actors.
+    /// Starts a client in a separate actor system, so the caller's system keeps its serializers and needs no
+    /// remoting. The client logs to the caller's system, and stops after that system's actors.
     /// </summary>
     /// <param name="system">The caller's actor system.</param>
     /// <param name="config">A configuration whose section <c>raft</c> has the client's settings.</param>
@@ -111,7 +112,8 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Starts a client that finds the servers by a function: in tests, a probe that plays a server's <c>sessions</c> actor.
+    /// Starts a client that finds the servers through a function. A test can use it to substitute a probe for
+    /// a server's <c>sessions</c> actor.
     /// </summary>
     /// <param name="system">The caller's actor system.</param>
     /// <param name="settings">The cluster, its seeds, and the client's limits.</param>
@@ -153,7 +155,7 @@ public sealed class RaftClient
     {
         var channel = (OwnActorChannel)_channel;
 
-        // The name of each client of a cluster is unique, on every machine and across restarts.
+        // A random name, because it must be unique among the cluster's clients, across machines and restarts.
         var client = RandomNumberGenerator.GetHexString(24, lowercase: true);
         var random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue));
         var props = RaftClientActor.Props(
@@ -203,7 +205,7 @@ public sealed class RaftClient
 
     /// <summary>Queries the state machine with a consistency of the caller's choice.</summary>
     /// <param name="query">The query, as the state machine gets it. Do not change it until the task ends.</param>
-    /// <param name="consistency">What the answer has to promise.</param>
+    /// <param name="consistency">The consistency that the answer must have.</param>
     /// <param name="timeout">How long to try; if null, the client's default.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <inheritdoc cref="QueryAsync(ReadOnlyMemory{byte}, TimeSpan?, CancellationToken)" path="/exception"/>
@@ -216,14 +218,14 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Sends a query that the server keeps until the state machine has something new (<see cref="ILongPolling"/>), at most for <see
-    /// cref="ILongPolling.TimeMax"/>. If the state machine has no long polls, it answers at once. The call has no time limit: while
-    /// no server answers, the client repeats the query.
+    /// Sends a query that the server holds until the state machine has new data (<see cref="ILongPolling"/>),
+    /// at most for <see cref="ILongPolling.TimeMax"/>. A state machine without long polling answers at once.
+    /// The call has no timeout: while no server answers, the client repeats the query.
     /// </summary>
     /// <param name="query">The query, as the state machine gets it.</param>
     /// <param name="consistency">
-    /// What the answer has to promise. A linearizable one reflects every command that was acknowledged before the server got the
-    /// query.
+    /// The consistency that the answer must have. A linearizable answer reflects every command that was
+    /// acknowledged before the server received the query.
     /// </param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <exception cref="QueryFailedException">The state machine failed, or the client was stopped.</exception>
@@ -235,7 +237,7 @@ public sealed class RaftClient
     {
         if (!Enum.IsDefined(consistency)) throw new ArgumentOutOfRangeException(nameof(consistency));
 
-        // The query is sent again at any time, so it needs its own bytes.
+        // Copy the bytes, because the client may resend the query at any time.
         var call = new ClientCall(ClientCallKind.Query, query.ToArray(), PollTimeout, _channel.CompletesInBatches)
         {
             Consistency = consistency, IsLongPoll = true,
@@ -264,9 +266,9 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Makes a server take a snapshot of its state now, and waits until the snapshot is durable; then the server compacts its
-    /// log. Safe to repeat: a snapshot in progress answers every request, and if nothing was applied since the last
-    /// snapshot, that one is the answer.
+    /// Makes a server take a snapshot of its state now, and waits until the snapshot is durable; then the
+    /// server compacts its log. Safe to repeat: concurrent requests share the snapshot in progress, and if
+    /// nothing was applied since the last snapshot, the call returns that snapshot's index.
     /// </summary>
     /// <param name="address">The server's address, <c>host:port</c>, as in <see cref="StatusAsync"/>.</param>
     /// <param name="timeout">How long to wait; a large state takes long to write. Default 1 minute.</param>
@@ -281,10 +283,11 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Saves a consistent copy of the cluster's state in a file: with every command that was acknowledged before the call,
-    /// and perhaps with later ones. A server takes a snapshot once a majority has confirmed what was acknowledged, and
-    /// sends it; so the backup needs a majority to begin. The file gets its name when it is complete, verified and durable.
-    /// Until then it has a temporary name in the same directory, and is deleted if the backup fails.
+    /// Saves a consistent copy of the cluster's state in a file. The copy includes every command that was
+    /// acknowledged before the call, and perhaps later ones. The server takes and sends a snapshot once a
+    /// majority has confirmed which commands were acknowledged, so a backup needs a majority to begin. The
+    /// file is written under a temporary name in the same directory, and renamed when it is complete,
+    /// verified and durable. If the backup fails, the file is deleted.
     /// </summary>
     /// <param name="address">
     /// The server's address, <c>host:port</c>, as in <see cref="StatusAsync"/>; a follower takes the load off the leader.
@@ -350,7 +353,9 @@ public sealed class RaftClient
 
     internal CallTelemetry? Telemetry { get; private set; }
 
-    /// <summary>Whether a call outside of any trace begins one; null if all do.</summary>
+    /// <summary>
+    /// Decides whether a call made outside any trace starts a new trace; null if every such call does.
+    /// </summary>
     internal Predicate<ClientCall>? BeginsTrace { get; init; }
 
     Task<ReadOnlyMemory<byte>> IChecksCommandClass.ExecuteAsync(
@@ -376,10 +381,13 @@ public sealed class RaftClient
             new(ClientCallKind.Command, command, timeout ?? _timeout, _channel.CompletesInBatches) { IsUrgent = true },
             cancellationToken);
 
-    /// <summary>Whether calls may do without <see cref="ClientCall.Outcome"/>, which probes and telemetry need.</summary>
+    /// <summary>
+    /// Whether a call can skip the <see cref="ClientCall.Outcome"/> task and return only its decoded reply.
+    /// Test probes and telemetry need that task.
+    /// </summary>
     internal bool DecodesReplies => _channel.CompletesInBatches && !CallTelemetry.IsEnabled;
 
-    /// <summary>Makes one of the <see cref="DecodingCalls"/>.</summary>
+    /// <summary>Sends a call for <see cref="DecodingCalls"/>, and returns its decoded reply.</summary>
     internal Task<T> CallAsync<T>(
         ClientCallKind kind, RequestBuffer body, ReadConsistency consistency, ReplyDecoder<T> decode,
         TimeSpan? timeout, CancellationToken cancellationToken)

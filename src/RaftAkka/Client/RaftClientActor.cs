@@ -12,9 +12,10 @@ using RaftAkka.Wire;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Carries out the calls of one <see cref="RaftClient"/>: finds the leader, sends the calls in batches, retries under the
-/// same session and sequence numbers, and reports each outcome. This actor is the frame around the client's state, and
-/// handles the messages that do not depend on it. Calls and connections are separate objects.
+/// Carries out the calls of one <see cref="RaftClient"/>: finds the leader, sends the calls in batches,
+/// retries under the same session and sequence numbers, and reports each outcome. The actor delegates to the
+/// current <c>ClientState</c>, and itself handles only the messages that are the same in every state. Calls
+/// and connections are separate objects.
 /// </summary>
 internal sealed class RaftClientActor : UntypedActor, IClientFrame
 {
@@ -49,11 +50,13 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     /// <param name="settings">Valid settings.</param>
     /// <param name="servers">Finds the servers' actors.</param>
     /// <param name="client">The client's unique name. A restarted client has another one.</param>
-    /// <param name="random">Spreads the retries of many clients. Only this actor uses it.</param>
+    /// <param name="random">Adds jitter to the retries. Only this actor uses it.</param>
     /// <param name="drawToken">
     /// Creates a session's token, which is unique and cannot be guessed.
     /// </param>
-    /// <param name="submissions">The requests of the facade; the actor also accepts calls as messages.</param>
+    /// <param name="submissions">
+    /// The queue of requests from <c>RaftClient</c>; the actor also accepts calls as messages.
+    /// </param>
     public static Props Props(
         RaftClientSettings settings, IServers servers, string client, Random random, Func<SessionToken> drawToken,
         SubmissionQueue submissions) =>
@@ -73,8 +76,8 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         _state.Begin();
     }
 
-    // A restarted client would have lost its open calls, while the servers know its name and its numbers. So the actor
-    // stops: the calls end, and the facade says that the client is stopped.
+    // Stop instead of restarting: a restarted client would have lost its open calls, while the servers still
+    // know its name and sequence numbers. The open calls end, and RaftClient reports that it is stopped.
     protected override void PreRestart(Exception reason, object message)
     {
         _hasFailed = true;
@@ -125,7 +128,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case IFacadeRequest request: OnRequest(request); break;
             case StopClient stop: StopOnceDrained(_parts.Context.Now + stop.DrainTimeout); break;
             case CheckDrained check: StopOnceDrained(check.Deadline); break;
-            case WakeTimer.Tick: break;   // The timer has moved since.
+            case WakeTimer.Tick: break;   // The timer was rescheduled after this tick was sent.
             default: Unhandled(message); break;
         }
     }
@@ -145,13 +148,14 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
 
     private void AcceptSubmitted(TimeSpan now)
     {
-        // At most as many as may be open, so that replies are handled before the rest of a flood is refused.
+        // Limit the requests per message, so that during a flood the actor handles replies before it refuses
+        // the excess calls.
         for (var taken = 0; taken <= _parts.Context.Settings.CallsInFlightMax; taken++)
         {
             if (!_submissions.TryTake(out var request)) return;
 
             if (request is ClientCall call) Accept(call, now);
-            else OnRequest(request);   // At once: a message to itself could meet a stopped actor, and the request would never end.
+            else OnRequest(request);   // Not via Self.Tell: if the actor stopped first, the request would hang.
         }
 
         Self.Tell(RequestsSubmitted.Instance);
@@ -192,7 +196,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             if (failed.FailureOf(call) is { } failure) _parts.Expiry.EndWith(failure, call);
     }
 
-    // Each of these requests has an actor of its own, which ends the request in any case, also when this actor stops.
+    // Most of these requests get a child actor, which always completes its request, even if this actor stops.
     private void OnRequest(IFacadeRequest request)
     {
         var (settings, servers, map) = (_parts.Context.Settings, _parts.Context.Servers, _parts.Context.Map);

@@ -24,7 +24,8 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
             Context.Events.LeavesLeader(left.Server, why);
             Parts.Error.Set($"{left.Server}: {why}");
 
-            // The server led for a while, so this is not a loop of servers that claim to lead and then refuse.
+            // Reset the backoff if the server led for a while: then the client is not cycling through servers
+            // that claim to lead and then refuse.
             if (left.HasLedFor(Backoff.Max)) Parts.Pace.Reset();
         }
 
@@ -47,7 +48,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
         }
     }
 
-    // Without open calls, the pauses between rounds are longer. Now a caller is waiting.
+    // The search backs off longer while no calls are open. Now a caller is waiting, so speed it up.
     public override void OnCallsAccepted()
     {
         if (Parts.Calls.Count + Parts.Polls.Count > 0 && _search.TryExpedite()) Parts.Timer.WakeBy(_search.NextRound);
@@ -129,7 +130,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
         if (_search.NextRound <= Context.Now)
         {
             _search.AskEveryServer();
-            ServeIfLeaderFound();   // A suspect may be the only leader there is.
+            ServeIfLeaderFound();   // The leader that just failed may be the only one.
         }
 
         var due = _search.NextRound;

@@ -82,7 +82,8 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         OnView(reply.View);
     }
 
-    // A former leader usually names the next one soon. A removed one never does, and refuses no stale query.
+    // True if two replies in a row name no leader. A former leader usually names its successor soon, but a
+    // removed server never does. It also keeps answering stale queries, so no refusal makes the client leave.
     private bool StaysWithoutLeader(ClusterView view)
     {
         var before = _wasWithoutLeader;
@@ -95,7 +96,8 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         var connection = new Connection(Context, Sender, connected);
         Parts.Local.OnConnected(connection);
 
-        // A witness, or a late answer to the search; from the leader itself, a duplicate.
+        // Another server is a witness, or has replied late to the leader search. A reply from the leader
+        // itself is a duplicate.
         if (connected.Server != leader.Server)
         {
             Parts.KnownServers.Add(connected.Server, Sender);
@@ -112,7 +114,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         if (Context.Map.Leader is { } next && next != leader.Server) Leave($"{next} leads in term {Context.Map.LeaderTerm}");
     }
 
-    // The server has given this client's place to another one.
+    // The server has evicted this client to make room for another one.
     private void OnRefused(ClientRefused refused)
     {
         Parts.Witnesses.OnRefused(Sender);
@@ -166,7 +168,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     {
         if (leader.IsBusy) return false;
 
-        // Each request also counts its own timeouts, so all are asked.
+        // Do not short-circuit: TimesOut also updates each request's count of timeouts.
         var isSilent = leader.IsSilent;
         foreach (var request in Requests) isSilent |= request.TimesOut(Context.Now, Context.Settings.ServerTimeout);
         return isSilent;
@@ -182,7 +184,8 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         Parts.Timer.WakeBy(due);
     }
 
-    // A request can outlast its calls, and its timeout still shows that a server is silent.
+    // Keep ticking often while a request is pending, even if its calls have ended: its timeout still detects
+    // an unresponsive server.
     private TimeSpan NextTickOfPolls() => Requests.Any() || Parts.Batches.ToReaders.Count > 0
         ? Context.Now + OpenPolls.CheckInterval
         : Parts.Polls.NextTick();

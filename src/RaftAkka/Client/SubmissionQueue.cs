@@ -4,9 +4,9 @@ using Akka.Actor;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// The requests of a <see cref="RaftClient"/> to its actor. The actor gets one message for many requests. Every request
-/// ends: after the actor has stopped, the queue refuses new ones. A message to a stopped actor would leave its caller
-/// waiting forever.
+/// Passes requests from a <see cref="RaftClient"/> to its actor, with one message for many requests. After
+/// the actor has stopped, the queue refuses new requests, so every request completes. A plain message to a
+/// stopped actor would leave its caller waiting forever.
 /// </summary>
 internal sealed class SubmissionQueue
 {
@@ -22,7 +22,7 @@ internal sealed class SubmissionQueue
 
     /// <summary>
     /// Whether the actor, and all actors that it reaches, run only RaftAkka's code. Only then may they run
-    /// inside a caller, which can hold locks.
+    /// inline on the thread of a caller, which may hold locks.
     /// </summary>
     public Func<bool> RunsNoUserCode { get; set; } = static () => false;
 
@@ -32,8 +32,8 @@ internal sealed class SubmissionQueue
     /// <summary>Submits a request. Never blocks; safe to call from many threads.</summary>
     /// <param name="request">The request.</param>
     /// <param name="actor">
-    /// Returns the actor. It is called once the request is in the queue: an actor that starts meanwhile is either returned,
-    /// or finds the request.
+    /// Returns the actor. It is called after the request is enqueued, so an actor that starts concurrently is
+    /// either returned here or finds the request in the queue.
     /// </param>
     public void Submit(IFacadeRequest request, Func<IActorRef> actor)
     {
@@ -46,7 +46,7 @@ internal sealed class SubmissionQueue
         else if (isFirst) CompletionBatch.Notify(actor(), RunsNoUserCode);
     }
 
-    /// <summary>Call when the actor handles the message. The next request then sends another one.</summary>
+    /// <summary>Call when the actor handles a notification. The next request then sends a new one.</summary>
     public void OnNotified() => Interlocked.Exchange(ref _isNotified, 0);
 
     public bool TryTake([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out IFacadeRequest? request) =>

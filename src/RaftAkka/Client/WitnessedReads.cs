@@ -5,8 +5,9 @@ using RaftAkka.Protocol.Messages.Clients;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Holds the answers that a leader has given without a heartbeat round, until witnesses confirm them. If they
-/// do not, the answer is discarded, and the queries are sent again for the leader's own round.
+/// Holds the answers that a leader has given without a heartbeat round, until witnesses confirm them. An
+/// unconfirmed answer is discarded, and its queries are resent for the leader to confirm with a heartbeat
+/// round.
 /// </summary>
 /// <param name="context">The objects that the client's parts share.</param>
 /// <param name="batches">The open batches.</param>
@@ -40,7 +41,7 @@ internal sealed class WitnessedReads(
         Settle(batch, attempt);
     }
 
-    /// <summary>Gives up the attempts whose witnesses are overdue.</summary>
+    /// <summary>Abandons the attempts whose witnesses have not replied in time.</summary>
     public void OnTick()
     {
         foreach (var batch in batches.ToLeader.ToArray())

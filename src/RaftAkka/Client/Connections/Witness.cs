@@ -15,8 +15,8 @@ internal sealed class Witness(ClientContext context, MemberAddress member)
 
     private TimeSpan _nextConnect;
     private bool _isConnecting;
-    private TimeSpan? _awaitedSince;   // The first question since its latest reply.
-    private int _attempts;   // To connect, since it last replied in time.
+    private TimeSpan? _awaitedSince;   // When the oldest unanswered question was sent.
+    private int _attempts;   // Connection attempts since its last timely reply.
 
     public MemberAddress Member => member;
 
@@ -40,8 +40,8 @@ internal sealed class Witness(ClientContext context, MemberAddress member)
     /// <summary>Accepts a server's connection, if this object has requested it.</summary>
     public void Accept(Connection server)
     {
-        // A copy of the follower's directory has the same id and disk, and may never learn of a later term.
-        // Only its address differs, so check that, as servers do.
+        // A clone of the follower's directory has the same server id and disk id, and may never learn of a
+        // later term. Only its address differs, so check the address, as servers do.
         if (!_isConnecting || server.Server != member.Server
             || !server.SupportsWitnesses || !server.MayBeAt(member.Address)) return;
 
@@ -54,7 +54,7 @@ internal sealed class Witness(ClientContext context, MemberAddress member)
         Connection!.Tell(question);
     }
 
-    /// <param name="isInTime">Whether a read still waited for the reply.</param>
+    /// <param name="isInTime">Whether a read was still waiting for the reply.</param>
     public void OnReplied(bool isInTime)
     {
         _awaitedSince = null;

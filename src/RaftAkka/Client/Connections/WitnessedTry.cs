@@ -21,7 +21,7 @@ internal sealed class WitnessedTry(long number, Connection[] asked, TimeSpan sen
 
     public TimeSpan Sent => sent;
 
-    /// <summary>Whether it went to all followers, to find the fastest ones.</summary>
+    /// <summary>Whether all followers were asked, to find the fastest ones.</summary>
     public bool IsRace { get; init; }
 
     /// <summary>The time that the latest reply took.</summary>
@@ -52,7 +52,9 @@ internal sealed class WitnessedTry(long number, Connection[] asked, TimeSpan sen
 
     public bool Confirms(ReadQuorum quorum) => ReadRule.ConfirmsAnswer(quorum, _replies);
 
-    /// <summary>Whether a witness has replied with the quorum's term, and with its own disk.</summary>
+    /// <summary>
+    /// Whether a witness has replied with the term and the disk id that the quorum expects.
+    /// </summary>
     public bool Counts(Connection witness, ReadQuorum quorum) =>
         _replies.Exists(reply => reply.Server == witness.Server && ReadRule.Counts(quorum, reply));
 

@@ -5,25 +5,25 @@ using RaftAkka.Protocol.Messages.Clients;
 namespace RaftAkka.Client.Connections;
 
 /// <summary>
-/// Chooses the followers that witness a read, so that the leader needs no heartbeat round. Once a second, and
-/// after a failure, a read asks all followers, to find the fastest. The other reads only ask those.
+/// Chooses the followers that the client asks for their term to confirm a read, which saves the leader a
+/// heartbeat round. Once a second and after a failure, a read asks all; other reads ask only the fastest.
 /// </summary>
-/// <remarks>This decides who is asked, never which replies suffice.</remarks>
+/// <remarks>Only selects whom to ask. It does not decide whether the replies form a quorum.</remarks>
 internal sealed class Witnesses(ClientContext context)
 {
     /// <summary>
-    /// How much longer the client waits for a witness, after both the leader's answer and the usual round
-    /// trip.
+    /// Extra time to wait for a witness once the leader has replied and twice the best recent round-trip time
+    /// has passed.
     /// </summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(5);
 
-    // The round trips of the latest confirmed reads. The minimum is used, so that one slow reply lengthens no
-    // wait.
+    // The round-trip times of the latest confirmed reads. Deadlines use the minimum, so that one slow reply
+    // does not extend them.
     private readonly TimeSpan[] _roundTrips = new TimeSpan[8];
     private Witness[] _followers = [];
     private Connection[] _winners = [];
-    private int _needed;   // The followers that are a majority with the leader; 0 if none are to be asked.
-    private long _reads;   // In a row.
+    private int _needed;   // Followers needed for a majority with the leader; 0 to ask none.
+    private long _reads;   // The number of reads since the last idle period.
     private TimeSpan _lastRead;
     private TimeSpan _nextRace;
     private TimeSpan _pausedUntil;
@@ -40,7 +40,7 @@ internal sealed class Witnesses(ClientContext context)
 
     public void OnLeaderLost() => (Leader, _followers, _winners, _needed) = (null, [], [], 0);
 
-    /// <summary>Takes the voters from a view that the leader itself has sent.</summary>
+    /// <summary>Updates the list of voters from a view that the leader itself has sent.</summary>
     public void OnLeaderView(ClusterView view)
     {
         // A leader in this process needs no witnesses: its heartbeat round also takes two hops, and serves
@@ -68,7 +68,7 @@ internal sealed class Witnesses(ClientContext context)
     public void OnRefused(IActorRef from) => Drop(follower => follower.Connection!.Session.Equals(from));
 
     /// <summary>Asks witnesses for an attempt. Call only after all of its reads have begun.</summary>
-    /// <returns>Null if there are not enough witnesses, so that the leader has to run a round.</returns>
+    /// <returns>Null if there are not enough witnesses, so the leader has to run a heartbeat round.</returns>
     public WitnessedTry? Ask(long number)
     {
         var now = context.Now;
@@ -87,7 +87,7 @@ internal sealed class Witnesses(ClientContext context)
     }
 
     /// <param name="from">The sender of a reply.</param>
-    /// <param name="isInTime">Whether a read still waited for it.</param>
+    /// <param name="isInTime">Whether a read was still waiting for the reply.</param>
     public void OnReplied(IActorRef from, bool isInTime)
     {
         foreach (var follower in _followers)
@@ -119,8 +119,8 @@ internal sealed class Witnesses(ClientContext context)
             attempt.Asked.Contains(follower.Connection) && !attempt.Counts(follower.Connection!, quorum));
         _winners = [];
 
-        // Even all followers were not enough, perhaps because the voters have changed. So use no witnesses
-        // for a while.
+        // Even asking all followers did not confirm the read, perhaps because the voters have changed. So use
+        // no witnesses for a while.
         if (attempt.IsRace) _pausedUntil = context.Now + context.Settings.WitnessInterval;
     }
 
