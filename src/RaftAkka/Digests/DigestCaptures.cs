@@ -6,8 +6,8 @@ using RaftAkka.UserCode;
 namespace RaftAkka.Digests;
 
 /// <summary>
-/// Captures the state of a machine for digests, one at a time. Without a canonical format, the capture is a
-/// snapshot, and a machine never has two of those at once.
+/// Captures a state machine's state for digests, one capture at a time. If the machine has no canonical
+/// digest format, the capture is a snapshot, and a machine never has two snapshots open at once.
 /// </summary>
 /// <param name="machine">The state machine.</param>
 /// <param name="canonical">Its canonical format; null if it has none.</param>
@@ -26,7 +26,8 @@ internal sealed class DigestCaptures(IStateMachine machine, IStateDigest? canoni
         var ask = capture.Ask;
         if (capture.RequiredFormat is not null && _running is not null)
         {
-            // As a message, because a restore may have the machine by then.
+            // Retry with a message instead of a direct call, because a restore may be using the machine by
+            // then.
             var self = host.Self;
             _waiting += () => self.Tell(capture, server);
             return;
@@ -50,7 +51,9 @@ internal sealed class DigestCaptures(IStateMachine machine, IStateDigest? canoni
         waiting?.Invoke();
     }
 
-    /// <summary>Captures a snapshot now, or when the digest no longer holds one.</summary>
+    /// <summary>
+    /// Runs a snapshot capture now or, if a digest is using a snapshot, when that digest is done.
+    /// </summary>
     public void WhenSnapshotIsFree(Action capture)
     {
         if (_running is { IsSnapshot: true }) _waiting += capture;
@@ -87,6 +90,7 @@ internal sealed class DigestCaptures(IStateMachine machine, IStateDigest? canoni
     private string? CanonicalFormat =>
         canonical?.DigestFormat is { } name ? DigestStream.HashOfFormat(name, isCanonical: true) : null;
 
-    // Any other build of the machine may write other bytes for the same state.
+    // Without a canonical format, the build's id serves as the format, because another build of the machine
+    // may write different bytes for the same state.
     private string Build => machine.GetType().Module.ModuleVersionId.ToString();
 }

@@ -5,14 +5,15 @@ using RaftAkka.Protocol.Messages.Peers;
 namespace RaftAkka.Digests;
 
 /// <summary>
-/// The server asks the machine for a digest, right after the entry that the leader has named. Answered with
+/// The server asks the machine for a digest, right after the entry that the leader has chosen. Answered with
 /// <see cref="DigestComputed"/>.
 /// </summary>
 internal sealed record CaptureDigest(AskDigest Ask) : INoSerializationVerificationNeeded
 {
     /// <summary>
-    /// For the check of a replay, the <see cref="Digest.Format"/> that it can compare. Such a request waits
-    /// for an earlier digest, and the server passes on no entries until its answer.
+    /// Set only by the replay check: the <see cref="Digest.Format"/> that the check can compare. Such a
+    /// request waits for a running digest to finish, and the server sends the machine no entries until it is
+    /// answered.
     /// </summary>
     public string? RequiredFormat { get; init; }
 }

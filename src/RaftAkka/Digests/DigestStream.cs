@@ -7,7 +7,10 @@ using RaftAkka.Snapshots;
 
 namespace RaftAkka.Digests;
 
-/// <summary>Hashes what a captured state writes. As with a snapshot, disposing it has no effect.</summary>
+/// <summary>
+/// Hashes the bytes that a captured state writes. As with a snapshot's stream, disposing this stream has no
+/// effect.
+/// </summary>
 internal sealed class DigestStream : WriteOnlyStream
 {
     private const int HashBytes = 16;
@@ -20,7 +23,9 @@ internal sealed class DigestStream : WriteOnlyStream
     private DigestStream(IncrementalHash hash, long[]? byteCounts) =>
         (_hash, _byteCounts) = (hash, byteCounts);
 
-    /// <summary>Computes the digest of a captured state, and passes on the exceptions of its code.</summary>
+    /// <summary>
+    /// Computes the digest of a captured state. Exceptions from the state's code propagate.
+    /// </summary>
     public static Digest Of(ISnapshotSource state, string format, bool isCanonical)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -36,7 +41,10 @@ internal sealed class DigestStream : WriteOnlyStream
         };
     }
 
-    /// <summary>The <see cref="Digest.Format"/> for a format's name. Logs have it, so it must stay.</summary>
+    /// <summary>
+    /// The <see cref="Digest.Format"/> for a format's name. Raft logs store this value, so the computation
+    /// must not change.
+    /// </summary>
     public static string HashOfFormat(string format, bool isCanonical) =>
         Text(SHA256.HashData(Encoding.UTF8.GetBytes($"{isCanonical} {format}")));
 

@@ -13,12 +13,18 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
         return new ComparedReplica(server, state, digests[server].Hash, remark);
     }
 
-    /// <summary>Whether a majority of witnesses has this server's state, or every voter has.</summary>
+    /// <summary>
+    /// Whether a majority of the voters has this server's state, not counting states copied from a peer's
+    /// snapshot, or else every voter has it.
+    /// </summary>
     public bool Confirms(ServerId server) =>
         IsProven(digests[server])
         || members.Servers.All(member => !members.IsVoter(member.Id) || Has(member.Id, digests[server]));
 
-    /// <summary>The same, but the snapshots of a majority may have their bytes in different orders.</summary>
+    /// <summary>
+    /// Like <c>Confirms</c>, but also true if a majority's snapshots contain the same bytes in different
+    /// orders.
+    /// </summary>
     public bool Supports(ServerId server)
     {
         var own = digests[server];
@@ -48,8 +54,8 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
             : (ReplicaState.NotCompared, "no other server has sent a digest of this program version");
     }
 
-    // A state that came as a snapshot does not count. Otherwise a wrong leader and the follower that has its
-    // snapshot would outvote the server that is right.
+    // A state copied from a peer's snapshot does not count. Otherwise a leader with a wrong state and a
+    // follower that installed its snapshot would outvote the correct server.
     private bool IsProven(Digest digest) =>
         members.HasMajority(voter => Has(voter, digest) && !digests[voter].IsCopy);
 
@@ -57,7 +63,8 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
         digests.TryGetValue(server, out var its) && its.HasHash
         && (its.Format, its.Hash) == (digest.Format, digest.Hash);
 
-    // The same bytes in another order are what an unsorted dictionary looks like in a snapshot.
+    // Ignore the order of a snapshot's bytes, because equal unsorted dictionaries may be written in different
+    // orders.
     private static bool Contradict(Digest one, Digest other) =>
         IsCanonical(one) ? one.Hash != other.Hash : one.UnorderedHash != other.UnorderedHash;
 

@@ -9,11 +9,12 @@ namespace RaftAkka.Machine;
 
 /// <summary>
 /// Applies committed entries in order and each command once, and answers the waiting clients. It owns the
-/// replicated state beside the machine: the sessions and the configuration. It needs no actor context.
+/// replicated state outside the state machine: the sessions and the configuration. It needs no actor context.
 /// </summary>
 internal sealed class EntryApplier(MachineFeatures features, IActorRef host, StateOnDisk? disk = null)
 {
-    // About a dozen events, each of which may cost a read of the disk.
+    // The largest batch that counts as short for a state on disk: about a dozen events, each of which may
+    // need a disk read.
     private const int ShortBytesOnDiskMax = 4096;
 
     private readonly IStateMachine _machine = features.Machine;
@@ -53,7 +54,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             var kind = entries[i].Kind;
             if (kind == EntryKind.Commands && CommandBatch.Any(entries[i].Payload.Span, _isLong)) return true;
             if (kind == EntryKind.Clock && _clock.HasTimeouts) return true;
-            if (kind == EntryKind.LeaderCommand && disk is not null) return true;   // A loss moves events.
+            if (kind == EntryKind.LeaderCommand && disk is not null) return true;   // Data loss moves events.
         }
 
         return false;
@@ -83,29 +84,29 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
         server.Tell(new ClientsNotServed([.. apply.Waiters.Skip(answered)], []), host);
     }
 
-    /// <summary>From now on there are no commands, no queries and no snapshots.</summary>
+    /// <summary>Stops commands, queries and snapshots until a snapshot replaces the state.</summary>
     public void Suspend()
     {
         IsSuspended = true;
         disk?.Withhold();
     }
 
-    /// <summary>The same, for a reason that the server does not know yet.</summary>
+    /// <summary>Suspends the machine, and tells the server why.</summary>
     public void Suspend(string reason, IActorRef server)
     {
         Suspend();
         server.Tell(new MachineSuspended(reason), host);
     }
 
-    /// <summary>Continues after a snapshot whose state the machine has.</summary>
+    /// <summary>Resumes after the machine has restored a snapshot.</summary>
     public void ResumeFrom(SnapshotHead head, SessionTable sessions)
     {
         (Last, _configuration, Sessions, IsSuspended) = (head.Last, head.Configuration, sessions, false);
         features.Results.Clear();
     }
 
-    // Any command may touch the disk. The caller's thread takes that risk only for a client that waits, and
-    // only if the disk has just kept up with the log.
+    // Any command may block on the disk. Take that risk on the calling thread only if a client is waiting,
+    // and only if the disk has already synced these entries, which shows that it is keeping up.
     private static bool MayWaitFor(StateOnDisk state, ApplyEntries apply) =>
         apply.Waiters.Count == 0 || !apply.AreDurableHere || apply.Entries.RecordBytes > ShortBytesOnDiskMax
         || state.SharedLevel != apply.SharedLevel;
@@ -181,8 +182,8 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             case EntryKind.LeaderCommand:
                 var own = LeaderCommand.Decode(entry.Payload.Span) ?? throw Undecodable(entry);
 
-                // A restore takes an empty backup without a label for a journal's. So its commands can reach
-                // another machine, which must not get them.
+                // A restore assumes that an empty backup without a label comes from a journal. So the
+                // restore's commands can reach another kind of state machine, which must not apply them.
                 if (!own.IsFromRestore || features.Journal is not null)
                     _machine.Apply(own.AsCommitted(entry));
                 return [];

@@ -3,15 +3,15 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Machine;
 
 /// <summary>
-/// The state as a query gets it. It reports each failure of the disk: a machine that caught one would answer
-/// wrongly, or differ from the other servers.
+/// Wraps the state for queries, and reports each disk failure. Otherwise a machine that caught the exception
+/// would answer wrongly, or diverge from the other servers.
 /// </summary>
 internal class GuardedReader(IStateReader state, Action<StorageException> failed)
     : IStateReader, IBatchReader, ISizedRanges
 {
     private readonly HashSet<Cursor> _cursors = [];
 
-    /// <summary>Closes forgotten cursors, which would keep the engine's memory and old files.</summary>
+    /// <summary>Closes leaked cursors, which would pin the engine's memory and old files.</summary>
     public void CloseCursors()
     {
         while (_cursors.Count > 0) _cursors.First().Dispose();
@@ -98,7 +98,7 @@ internal class GuardedReader(IStateReader state, Action<StorageException> failed
     }
 }
 
-/// <summary>The same for a view.</summary>
+/// <summary>Wraps a read view, and reports each disk failure.</summary>
 internal sealed class GuardedView(IStateView view, Action<StorageException> failed)
     : GuardedReader(view, failed), IStateView
 {
@@ -109,7 +109,10 @@ internal sealed class GuardedView(IStateView view, Action<StorageException> fail
     }
 }
 
-/// <summary>The same for commands. It also enforces the limits, so that no engine has others.</summary>
+/// <summary>
+/// Wraps the state for commands, and reports each disk failure. It also enforces the size limits of keys and
+/// values, so that they are the same for every engine.
+/// </summary>
 internal sealed class GuardedState(IStateWriter state, Action<StorageException> failed)
     : GuardedReader(state, failed), IStateWriter
 {

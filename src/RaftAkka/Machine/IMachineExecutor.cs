@@ -23,11 +23,12 @@ internal sealed class ThreadExecutor : IMachineExecutor
 
     private readonly StandbyThreads _threads;
 
-    // A reader is free before its thread is, so there are more threads. Further work goes to the pool.
+    // Twice as many threads as readers, because a reader's slot is released before its thread is free.
+    // Further work goes to the thread pool.
     private ThreadExecutor() =>
         _threads = new(threadsMax: 2 * ReadersMax, TimeSpan.FromSeconds(5)) { Name = "raft-machine" };
 
-    // With two, one read runs while the answer of another is sent.
+    // At least two, so that one read can run while another's answer is being sent.
     public int ReadersMax { get; } = Math.Max(2, Environment.ProcessorCount / 2);
 
     public bool SharesThreads(MessageDispatcher dispatcher) => dispatcher is CallerRunsDispatcher;

@@ -9,15 +9,15 @@ using RaftAkka.UserCode;
 namespace RaftAkka.Machine;
 
 /// <summary>
-/// The state machine's actor: it passes each message to the object with that job. An exception from a command
-/// stops the node, which is not restarted: every server gets the same exception from the same entry. Only an
-/// <see cref="UnknownCommandException"/> suspends the machine, because other servers may know the command. An
-/// exception from a query or a capture only fails that query or snapshot.
+/// The state machine's actor, which dispatches each message to a helper object. An exception from a command
+/// stops the node without a restart, because every server gets the same exception from the same entry. But
+/// <see cref="UnknownCommandException"/> only suspends the machine, because other servers may know the
+/// command. An exception from a query or a capture only fails that query or snapshot.
 /// </summary>
 /// <remarks>
 /// <c>MachineFeatures</c> finds the machine's optional interfaces once, also through wrappers.
 /// <c>EntryApplier</c> applies entries, <c>QueryRunner</c> answers queries, and <c>MachineGate</c> holds
-/// messages back while another thread has the machine.
+/// messages back while another thread is using the machine.
 /// </remarks>
 internal sealed class MachineActor : UntypedActor
 {
@@ -74,7 +74,8 @@ internal sealed class MachineActor : UntypedActor
         _journalEnd.Stop();
     }
 
-    // An exception from the machine stops this actor, and its supervisors log it.
+    // An exception from the machine stops this actor, and its supervisors log it. So replace an exception
+    // that cannot be printed.
     protected override bool AroundReceive(Receive receive, object message)
     {
         try
@@ -131,7 +132,8 @@ internal sealed class MachineActor : UntypedActor
         }
     }
 
-    // Entries, queries and digests come after the recovery, which restores a snapshot first if there is one.
+    // Opens an empty state on disk if none is open. If there were a snapshot, recovery would have restored it
+    // before any entry, query or digest arrives.
     private void EnsureOpen()
     {
         if (_disk is null && _store.IsOnDisk) throw StateErrors.WrongMachine(_store.Server);
@@ -161,7 +163,7 @@ internal sealed class MachineActor : UntypedActor
         _applier.Apply(apply, server);
     }
 
-    // A method of its own, so that short writes allocate no closure.
+    // A separate method, so that short writes allocate no closure.
     private void ApplyOnExecutor(ApplyEntries apply, IActorRef server) => _gate.RunLong(
         () =>
         {
@@ -222,7 +224,8 @@ internal sealed class MachineActor : UntypedActor
         OnStateChanged(server);
     }
 
-    // A restore can take minutes, and other servers can answer meanwhile.
+    // Release the waiting polls and reads first: a restore can take minutes, and other servers can answer
+    // meanwhile.
     private void OnRestoreSnapshot(RestoreSnapshot restore, IActorRef server)
     {
         _subscriptions.AnswerAll();

@@ -7,8 +7,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Machine;
 
 /// <summary>
-/// A state machine around another one. It has exactly the optional interfaces of the inner machine, and
-/// implements only those whose calls it intercepts.
+/// A state machine that wraps another one. It counts as having exactly the optional interfaces of the inner
+/// machine, but implements only those whose calls it intercepts.
 /// </summary>
 internal interface IMachineWrapper
 {
@@ -62,7 +62,10 @@ internal sealed class MachineFeatures(IStateMachine machine)
     /// <summary>Always empty for the built-in machines, which have feature levels instead.</summary>
     public ResultHashes Results { get; } = Find<IHashesResults>(machine)?.Results ?? new();
 
-    /// <summary>Whether the machine is an application's, and leaves it to us to hash its results.</summary>
+    /// <summary>
+    /// Whether the machine is an application's and does not hash its own results, so RaftAkka hashes their
+    /// bytes.
+    /// </summary>
     public bool HasResultsInBytes { get; } =
         Find<IBuiltInMachine>(machine) is null && Find<IHashesResults>(machine) is null;
 

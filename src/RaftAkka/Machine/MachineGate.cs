@@ -6,12 +6,12 @@ using RaftAkka.Dispatch;
 namespace RaftAkka.Machine;
 
 /// <summary>
-/// Lets one thread at a time use the machine. While another thread has it, for a long request or a restore,
-/// the host's messages wait here, in order.
+/// Lets one thread at a time use the machine. While another thread is using it, for a long request or a
+/// restore, the actor's messages wait here, in order.
 /// </summary>
 /// <param name="host">The machine's actor.</param>
 /// <param name="executor">Runs long work.</param>
-/// <param name="sharesThreads">Whether the actor's thread may be the log's or a socket's.</param>
+/// <param name="sharesThreads">Whether the actor may run on the log's thread or a socket thread.</param>
 internal sealed class MachineGate(IActorRef host, IMachineExecutor executor, bool sharesThreads)
 {
     private readonly Queue<Envelope> _waiting = new();
@@ -25,7 +25,7 @@ internal sealed class MachineGate(IActorRef host, IMachineExecutor executor, boo
 
     public void Hold(object message, IActorRef from) => _waiting.Enqueue(new Envelope(message, from));
 
-    /// <summary>Another thread uses the machine until <see cref="Open"/>.</summary>
+    /// <summary>Reserves the machine for another thread until <see cref="Open"/>.</summary>
     public void Close() => _isClosed = true;
 
     public void Open()
@@ -37,7 +37,9 @@ internal sealed class MachineGate(IActorRef host, IMachineExecutor executor, boo
     /// <summary>Runs work that needs the machine, but no actor context, on the executor.</summary>
     /// <param name="work">The work. An exception fails the actor.</param>
     /// <param name="then">Runs in the actor afterwards, before any other message.</param>
-    /// <param name="mayFollow">Whether a socket's thread may run it instead, after its callback.</param>
+    /// <param name="mayFollow">
+    /// Whether the current socket thread may run the work instead, after its callback returns.
+    /// </param>
     public void RunLong(Action work, Action? then = null, bool mayFollow = false)
     {
         Close();

@@ -20,7 +20,9 @@ internal sealed record ApplyEntries(LogSlice Entries, IReadOnlyList<Waiter> Wait
     /// <summary>The feature level that all members are known to have.</summary>
     public byte SharedLevel { get; init; }
 
-    /// <summary>Whether this server's own disk has synced the entries. Others may have been faster.</summary>
+    /// <summary>
+    /// Whether this server's own disk has synced the entries. Faster servers may have committed them first.
+    /// </summary>
     public bool AreDurableHere { get; init; }
 }
 
@@ -67,14 +69,17 @@ internal sealed record ProposalApplied(long Batch, LogIndex Index, IReadOnlyList
 /// </summary>
 /// <param name="At">The index that the answers must reflect; 0 for any.</param>
 /// <param name="Reads">The queries, with their senders.</param>
-/// <param name="Quota">Counts the bytes of the queries until they are answered.</param>
+/// <param name="Quota">The quota charged for the queries' bytes until they are answered.</param>
 internal sealed record AnswerQueries(LogIndex At, IReadOnlyList<QueuedRead> Reads, ReadQuota Quota)
     : INoSerializationVerificationNeeded;
 
 /// <summary>A batch of waiting queries, with its sender.</summary>
 internal readonly record struct QueuedRead(IActorRef From, long Batch, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>Counts a long poll until it is answered (<see cref="BytesOfPoll"/>); null for other queries.</summary>
+    /// <summary>
+    /// The quota charged for a long poll until it is answered (<see cref="BytesOfPoll"/>); null for other
+    /// queries.
+    /// </summary>
     public ReadQuota? Polls { get; init; }
 
     /// <summary>Gets the answer in place of <see cref="From"/>; null if the read needs no more confirmation.</summary>
@@ -90,17 +95,20 @@ internal readonly record struct QueuedRead(IActorRef From, long Batch, ReadOnlyM
 /// <summary>The answer to a batch of queries.</summary>
 /// <param name="Batch">The session's number for the batch.</param>
 /// <param name="Results">
-/// The results of the first queries, in order: of all, or of as many as fit into one answer, at least one.
+/// The results, in the order of the queries. If not all fit into one answer, only the first ones, but at
+/// least one.
 /// </param>
 /// <param name="Bytes">The size of the results.</param>
-/// <param name="Quota">Counts the answer until it is serialized; null if it need not be counted.</param>
+/// <param name="Quota">The quota charged for the answer until it is serialized; null for none.</param>
 /// <param name="Quorum">As <see cref="QueuedRead.Quorum"/>.</param>
 internal sealed record QueriesAnswered(
     long Batch, IReadOnlyList<CommandResult> Results, int Bytes = 0, AnswerQuota? Quota = null,
     ReadQuorum? Quorum = null)
     : INoSerializationVerificationNeeded;
 
-/// <summary>The node tells the machine whether its server has a leader, without which no changes come.</summary>
+/// <summary>
+/// The node tells the machine whether its server knows a leader. Without a leader, the state gets no updates.
+/// </summary>
 internal sealed record LeaderKnown(bool IsKnown);
 
 /// <summary>The server has fallen behind, so the machine answers its polls now.</summary>
@@ -119,8 +127,8 @@ internal sealed class AnswersSent
 internal abstract record SessionEvent(SessionId Session) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// The client of a session is alive and keeps using it. Also lost if the server stops leading before its next
-/// clock tick; the client repeats it every few seconds.
+/// The client of a session is alive and keeps using it. This event is also lost if the server stops leading
+/// before its next clock tick; the client repeats it every few seconds.
 /// </summary>
 internal sealed record SessionAlive(SessionId Session) : SessionEvent(Session);
 
@@ -156,7 +164,7 @@ internal sealed record SnapshotRestored(LogIndex Through, SessionsNow Sessions =
 internal sealed record LoadSnapshot(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;
 
 /// <summary>The machine has the snapshot's state; or restoring failed, and its state may be incomplete.</summary>
-/// <param name="Restored">The rest of the snapshot; null after a failure.</param>
+/// <param name="Restored">The snapshot's head and sessions; null after a failure.</param>
 /// <param name="Failure">The cause of a failure.</param>
 internal sealed record RestoreEnded((SnapshotHead Head, SessionTable Sessions)? Restored, Exception? Failure)
     : INoSerializationVerificationNeeded;

@@ -9,7 +9,7 @@ namespace RaftAkka.Machine;
 
 /// <summary>An accepted batch of queries.</summary>
 /// <param name="Read">The request.</param>
-/// <param name="Quota">Counts the request until it is answered, unless it is a poll.</param>
+/// <param name="Quota">The quota charged for the request until it is answered, unless it is a poll.</param>
 internal readonly record struct OpenRead(QueuedRead Read, ReadQuota Quota)
 {
     public IReadOnlyList<Command> Decode() =>
@@ -32,7 +32,9 @@ internal readonly record struct OpenRead(QueuedRead Read, ReadQuota Quota)
 internal sealed class QueryAnswers(
     IActorRef host, ServerId server, MachineFailureLog failures, StateOnDisk? disk = null)
 {
-    /// <summary>After answers of this size, the host's other messages run first.</summary>
+    /// <summary>
+    /// After sending this many bytes of answers, the actor lets its other messages run first.
+    /// </summary>
     public const int BytesPerTurnMax = 1024 * 1024;
 
     private readonly AnswerQuota _unsent = new(AnswerQuota.DefaultBytesMax);
@@ -90,8 +92,8 @@ internal sealed class QueryAnswers(
         return new CommandResult(query, CommandStatus.QueryFailed, Encoding.UTF8.GetBytes(why));
     }
 
-    // This includes an OutOfMemoryException: the failed allocation is free again. If the server stopped
-    // instead, the client would stop the next server with the same query.
+    // Catches even OutOfMemoryException, because the failed allocation holds no memory. If the server stopped
+    // instead, the client's retry would stop the next server with the same query.
     private CommandResult Ask(in Command query, Func<Command, ReadOnlyMemory<byte>> ask)
     {
         try

@@ -5,16 +5,17 @@ using RaftAkka.Snapshots;
 
 namespace RaftAkka.Machine;
 
-/// <summary>Connects a machine on disk to its state, and remembers a failure of the disk.</summary>
+/// <summary>Connects a disk-based state machine to its stored state, and remembers a disk failure.</summary>
 /// <param name="machine">The state machine.</param>
-/// <param name="ownDigest">The machine's own digest, which spares a pass over the state.</param>
+/// <param name="ownDigest">The machine's own digest, which avoids a scan of the state.</param>
 /// <param name="storage">The server's engine.</param>
-/// <param name="mark">Notes a journal's end.</param>
+/// <param name="mark">Records a journal's last offset.</param>
 internal sealed class StateOnDisk(
     IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage, Action<OffsetMarker> mark)
     : IStateDigest
 {
-    // Most batches take less than a millisecond, but their thread may be descheduled.
+    // How long a reader waits for the current batch. Most batches take less than a millisecond, but their
+    // thread may be descheduled.
     private const int BatchWaitMs = 20;
 
     private volatile StorageException? _failure;
@@ -36,12 +37,15 @@ internal sealed class StateOnDisk(
     /// <summary>Whether the state has no checkpoint yet, so that a start would import it again.</summary>
     public bool IsImported { get; private set; }
 
-    /// <summary>The level that the working copy has last heard of. Another may change its files.</summary>
+    /// <summary>
+    /// The shared feature level that the working copy was last told. A different level may make it change its
+    /// files.
+    /// </summary>
     public byte? SharedLevel { get; private set; }
 
     public string? DigestFormat => ownDigest?.DigestFormat ?? $"sorted keys {StatePairs.Version}";
 
-    /// <summary>Null without a state, or if its engine tells none.</summary>
+    /// <summary>Null if no state is open, or if its engine does not report a backlog.</summary>
     public StorageBacklog? Backlog => (storage.Copy as IBacklogged)?.Backlog;
 
     /// <inheritdoc cref="Backlog"/>
@@ -131,7 +135,9 @@ internal sealed class StateOnDisk(
         }
     }
 
-    /// <summary>Throws the disk's failure, which the machine may have caught. For any thread.</summary>
+    /// <summary>
+    /// Rethrows a disk failure, even if the machine has caught it. Callable from any thread.
+    /// </summary>
     public void ThrowIfFailed()
     {
         if (_failure is { } failure) ExceptionDispatchInfo.Throw(failure);
