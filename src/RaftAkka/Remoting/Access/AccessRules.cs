@@ -26,7 +26,9 @@ internal sealed class AccessRules
 
     public AccessRules(IReadOnlyList<AccessRule> rules, IKeyPolicy? policy) => (_rules, _policy) = (rules, policy);
 
-    /// <summary>The rules that go with a secret: each trusted certificate has all roles.</summary>
+    /// <summary>
+    /// The rules that apply when a cluster secret is used: each trusted certificate has all roles.
+    /// </summary>
     public static AccessRules Administrators { get; } =
         new([new(["*"], Roles.Peer | Roles.Client, Keys: [])], policy: null);
 
@@ -35,17 +37,18 @@ internal sealed class AccessRules
     /// <summary>Whether the settings name a key policy.</summary>
     public bool HasPolicy => _policy is not null;
 
-    /// <summary>Whether any certificate can have a role.</summary>
+    /// <summary>Whether any rule grants a role.</summary>
     public bool Give(Roles role) => _rules.Any(rule => rule.Roles.HasFlag(role));
 
     /// <summary>
-    /// A mistake for each rule that a missing variable would widen. Such a rule permits nothing. Only a
-    /// server refuses to start, because its clients may read the same file without those variables.
+    /// An error message for each rule that an unset variable would make more permissive. Such a rule is
+    /// ignored. It stops only a server from starting, because clients may read the same file without those
+    /// variables.
     /// </summary>
     public IReadOnlyList<string> Incomplete { get; private init; } = [];
 
-    /// <summary>Checks that a server can enforce the keys of the rules.</summary>
-    /// <param name="machineHasPolicy">Whether its state machine brings a policy.</param>
+    /// <summary>Checks that a server can enforce the key prefixes in the rules.</summary>
+    /// <param name="machineHasPolicy">Whether the server's state machine provides a key policy.</param>
     /// <exception cref="RaftConfigurationException">It cannot.</exception>
     public void RequirePolicy(Func<bool> machineHasPolicy)
     {
@@ -94,7 +97,8 @@ internal sealed class AccessRules
         return new AccessRules(rules, ReadPolicy(tls.GetString("key-policy", ""), mistakes)) { Incomplete = incomplete };
     }
 
-    // As in keys = ${?PREFIX}, keys = "tenants/"${?TENANT} or names = "CN="${?TEAM}"*". A list that loses an item permits less.
+    // Finds a field that an unset variable widens, as in keys = ${?PREFIX}, keys = "tenants/"${?TENANT} or
+    // names = "CN="${?TEAM}"*". A list that only loses an item permits less, so it is accepted.
     private static string? WidenedPartOf(HoconValue rule)
     {
         if (HoconTree.UnsetKeysOf(rule).Contains("keys") || Shortened("keys").Any()) return "keys";
@@ -118,7 +122,8 @@ internal sealed class AccessRules
 
         var (names, roles, keys) = (Texts(parts, "names"), Texts(parts, "roles"), Texts(parts, "keys"));
 
-        // A rule without keys applies to all keys, so an empty list must not count as none.
+        // A rule without "keys" applies to all keys, so refuse an empty list instead of treating it as
+        // absent.
         if (parts.ContainsKey("keys") && keys.Count == 0)
             mistakes.Add($"{name} has empty keys. List the prefixes, or remove keys to permit all keys.");
         if (names.Count == 0 || roles.Count == 0) mistakes.Add($"{name} needs names and roles. Expected {Example}.");
@@ -153,12 +158,12 @@ internal sealed class AccessRules
 
     private static IReadOnlyList<string> Texts(Dictionary<string, HoconValue> parts, string key)
     {
-        // Without its last space, the prefix "app " would also permit "apple".
+        // Do not trim keys: without its trailing space, the prefix "app " would also permit "apple".
         var texts = Items(parts, key).Select(item => key == "keys" ? HoconTree.ExactText(item) : item.GetString());
         return [.. texts.OfType<string>().Where(text => text.Length > 0)];
     }
 
-    // A single text needs no list.
+    // A single string counts as a list with one item.
     private static IList<HoconValue> Items(Dictionary<string, HoconValue> parts, string key) =>
         !parts.TryGetValue(key, out var value) || value.IsEmpty ? [] : value.IsArray() ? value.GetArray() : [value];
 }

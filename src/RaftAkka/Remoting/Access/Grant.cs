@@ -2,10 +2,10 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.Access;
 
-/// <summary>What the other side of one connection may do, by its certificate.</summary>
+/// <summary>What the other side of one connection may do, according to its certificate.</summary>
 /// <param name="certificate">The certificate's first name.</param>
 /// <param name="rules">The rules that match the certificate.</param>
-/// <param name="policy">Knows the keys and roles of requests; null if it is not set.</param>
+/// <param name="policy">Finds the keys and the role that a request needs; null if none is configured.</param>
 internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules, IKeyPolicy? policy)
 {
     private static readonly Roles[] Each = [Roles.Peer, Roles.Admin, Roles.Write, Roles.Read];
@@ -19,23 +19,31 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
     /// <summary>The certificate's first name, such as <c>CN=orders</c>.</summary>
     public string Certificate => certificate;
 
-    /// <summary>Whether it can read and change all data anyway: as a server, or as a client.</summary>
+    /// <summary>
+    /// Whether the certificate's owner can read and change all data, as a peer or as an unrestricted client.
+    /// </summary>
     public bool HasAllData => Has(Roles.Peer) || _rolesForAllKeys.HasFlag(Roles.Read | Roles.Write);
 
     private IReadOnlyList<AccessRule> Rules => rules;
 
     private Func<IKeyPolicy?> OfMachine { get; init; } = static () => null;
 
-    /// <summary>The same grant at a state machine that may bring its own policy.</summary>
-    /// <param name="ofMachine">Returns that policy. A connection can be older than the machine.</param>
+    /// <summary>
+    /// A copy of this grant that also uses the state machine's own key policy, if there is one.
+    /// </summary>
+    /// <param name="ofMachine">
+    /// Returns that policy. It is a function because a connection can be opened before the machine exists.
+    /// </param>
     public Grant At(Func<IKeyPolicy?> ofMachine) => new(certificate, rules, policy) { OfMachine = ofMachine };
 
-    /// <summary>Whether it has each role of another grant, for at least the same keys.</summary>
+    /// <summary>Whether this grant has each role of another grant, for at least the same keys.</summary>
     public bool Includes(Grant other) =>
         other.Rules.All(rule => Each.All(role => !rule.Roles.HasFlag(role) || Includes(role, rule.Prefixes)));
 
-    /// <summary>Whether it has the required role, at least for some keys.</summary>
-    /// <param name="required">The role; of several, any one. None is always there.</param>
+    /// <summary>Whether this grant has the required role, at least for some keys.</summary>
+    /// <param name="required">
+    /// The role. If it has several flags, any one suffices. None always passes.
+    /// </param>
     public bool Has(Roles required) => required == Roles.None || (_roles & required) != 0;
 
     /// <summary>Whether each request of a batch must be checked with <see cref="MissingFor"/>.</summary>
@@ -58,7 +66,10 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
             : role;
     }
 
-    /// <summary>The first prefix to which the role read or write is limited; empty if it applies to all keys, or to none.</summary>
+    /// <summary>
+    /// The first key prefix to which the read or write role is limited; empty if the role covers all keys, or
+    /// is not granted.
+    /// </summary>
     public byte[] FirstPrefixOf(Roles role) =>
         _rolesForAllKeys.HasFlag(role) ? [] : (role == Roles.Write ? _prefixesToWrite : _prefixesToRead).FirstOrDefault([]);
 
@@ -88,7 +99,8 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
         : _rolesForAllKeys.HasFlag(role)
             || (prefixes.Count > 0 && prefixes.All(prefix => PrefixesFor(role, rules).Any(own => prefix.StartsWith(own))));
 
-    // The policy can be the application's code. It runs on the connection's thread, and must not end the connection.
+    // Deny on an exception: the policy may be application code, runs on the connection's thread, and must not
+    // close the connection.
     private bool NeedsAdmin(ReadOnlySpan<byte> command)
     {
         try

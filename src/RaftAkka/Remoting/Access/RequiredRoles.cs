@@ -12,7 +12,7 @@ internal static class RequiredRoles
         [typeof(KeepAlive)] = Roles.Client,
         [typeof(AskTerm)] = Roles.Client,   // Any client may also ask for the members and their disks.
         [typeof(DisconnectClient)] = Roles.Client,
-        [typeof(AskStatus)] = Roles.Client | Roles.Peer,   // Every server shows the whole cluster.
+        [typeof(AskStatus)] = Roles.Client | Roles.Peer,   // Each server shows all members' status.
         [typeof(AskMembers)] = Roles.Client,
         [typeof(RequestDenied)] = Roles.Client,
         [typeof(SendQueries)] = Roles.Read,
@@ -29,8 +29,9 @@ internal static class RequiredRoles
     }.ToFrozenDictionary();
 
     /// <summary>
-    /// The role that the sender of a message needs; of several, any one. Replies to clients need none: clients have no access
-    /// rules, and servers ignore such messages. Only the host of a server accepts them from its peers alone.
+    /// The role that the sender of a message needs; if the result has several flags, any one suffices.
+    /// Replies to clients need no role: clients have no access rules, and servers ignore such messages. But a
+    /// host that also runs a server accepts replies only from its peers.
     /// </summary>
     public static Roles Of(Type message) => message.IsAssignableTo(typeof(IClientReply))
         ? Roles.None

@@ -21,7 +21,10 @@ internal sealed class LocalGroup
     /// <summary>The actor of the server's node; null before its start.</summary>
     public IActorRef? Node { get; set; }
 
-    /// <summary>Whether its server starts after that of the group that opens the port.</summary>
+    /// <summary>
+    /// Whether this group's server is expected to start later, after another group's server has opened the
+    /// port.
+    /// </summary>
     public bool IsAnnounced { get; set; }
 
     /// <summary>The server's latest state machine; null before the first.</summary>
@@ -42,7 +45,7 @@ internal sealed class LocalGroup
     /// <summary>The URL of the server's endpoint for another protocol; empty if it has none.</summary>
     public string EndpointUrl { get; set; } = "";
 
-    /// <summary>What that endpoint adds to the problems in the server's status; null for nothing.</summary>
+    /// <summary>The endpoint's warning for the server's status; null if there is none.</summary>
     public string? EndpointWarning { get; set; }
 
     /// <summary>Returns the problems that a journal's automatic purge adds to the server's status.</summary>

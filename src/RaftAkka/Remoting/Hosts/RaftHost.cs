@@ -11,8 +11,8 @@ using RaftAkka.Wire;
 namespace RaftAkka.Hosts;
 
 /// <summary>
-/// What the servers and clients of one actor system have once: its port, its certificates, and what it knows
-/// about its links to other systems. Thread-safe.
+/// The state that all servers and clients of one actor system share: the port, the certificates, and what is
+/// known about the links to other systems. Thread-safe.
 /// </summary>
 internal sealed class RaftHost : IExtension
 {
@@ -32,19 +32,23 @@ internal sealed class RaftHost : IExtension
 
     public ActorSystem System { get; }
 
-    /// <summary>Whether the actor system has Akka.Remote. That of an embedded journal has not.</summary>
+    /// <summary>Whether the actor system has Akka.Remote. An embedded journal's system does not.</summary>
     public bool IsRemote => RemoteProvider.IsIn(System);
 
-    /// <summary>The address of its servers, <c>host:port</c>, if RaftAkka has started it for one.</summary>
+    /// <summary>
+    /// The servers' address, <c>host:port</c>, if RaftAkka has started this actor system for a server.
+    /// </summary>
     public string? Address { get; set; }
 
     /// <summary>
-    /// What its first server or client has set, without defaults; null if it takes no others.
+    /// The settings, without defaults, of the first server or client in this host; null if no others may
+    /// share the host.
     /// </summary>
     public Config? Asked { get; set; }
 
     /// <summary>
-    /// The plan of its groups and endpoints. All hosts of a process share it, like the heap.
+    /// The memory budget of the host's groups and endpoints. All hosts of a process share it, because they
+    /// share the heap.
     /// </summary>
     public MemoryPlan Memory { get; } = MemoryPlan.Process;
 
@@ -63,17 +67,19 @@ internal sealed class RaftHost : IExtension
     public ClaimedAddresses Claims { get; } = new();
 
     /// <summary>
-    /// When each peer last answered, by its address. The groups share the connections, so an answer to any of
-    /// them shows that these work.
+    /// When each peer last answered, by its address. The groups share the connections, so an answer to any
+    /// group shows that the connection works.
     /// </summary>
     public ConcurrentDictionary<string, TimeSpan> PeerAnswers { get; } = [];
 
-    /// <summary>The transport counts the bytes of the peers that an endpoint has added here.</summary>
+    /// <summary>
+    /// Byte counters by peer. An endpoint adds the peers, and the transport counts their traffic.
+    /// </summary>
     public ConcurrentDictionary<(string Host, int? Port), PeerTraffic> Traffic { get; } = [];
 
     public static RaftHost Of(ActorSystem system) => system.WithExtension<RaftHost, Provider>();
 
-    /// <summary>The problems of a group's server that its actor does not know.</summary>
+    /// <summary>The problems of a group's server that are detected outside the server's actor.</summary>
     public IEnumerable<Problem> ProblemsOf(string group) => Certificates.Problems
         .Concat(Groups[group].EndpointWarning is { } warning ? [ProblemCode.Endpoint.Notice(warning)] : [])
         .Concat(Groups[group].PurgeProblems());

@@ -27,19 +27,21 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
     /// <summary>The message to pass to the actor in place of the last one.</summary>
     public (string Manifest, byte[] Bytes) Replacement { get; private set; }
 
-    /// <summary>Why the last message was not permitted.</summary>
+    /// <summary>Why the last checked message was not permitted.</summary>
     public string Reason { get; private set; } = "";
 
     /// <summary>Decides what to do with a message.</summary>
     /// <param name="manifest">The manifest of a known message.</param>
     /// <param name="message">The message's bytes.</param>
     /// <param name="required">The role that the message requires.</param>
-    /// <param name="isForwarded">Whether a member sends it for a caller that it has checked itself.</param>
+    /// <param name="isForwarded">
+    /// Whether a member forwards the message for a caller that the member has already checked.
+    /// </param>
     /// <param name="group">The receiving group; null if this system has no server of it.</param>
     public Verdict Check(
         ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false, LocalGroup? group = null)
     {
-        // A client beside a server trusts every reply, so only the group's servers may send one.
+        // A client in a server's actor system trusts every reply, so require the peer role for replies there.
         if (required == Roles.None && (isForClients || group?.Access is not null)) required = Roles.Peer;
         if (isForClients && required == Roles.Peer)
         {
@@ -47,7 +49,8 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
             return Verdict.Drop;
         }
 
-        // A member has all data, and can write the log as the leader. So this gives it no new rights.
+        // Skip the checks for a request that a member forwards. This gives the member no new rights: it has
+        // all data, and can write the log as the leader.
         var limits = GrantIn(group);
         if (isForwarded && limits?.Has(Roles.Peer) is true) limits = null;
         if (limits is not null && required == Roles.Peer && !limits.Has(required))
@@ -60,7 +63,7 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         return manifest.SequenceEqual("cc1"u8) || manifest.SequenceEqual("ob1"u8) ? AddIdentity(manifest, message) : Verdict.Pass;
     }
 
-    /// <summary>The same for the request of a client in this process. Thread-safe.</summary>
+    /// <summary>Applies the access rules to the request of a client in this process. Thread-safe.</summary>
     /// <returns>The message to pass to the actor.</returns>
     public object Admit(object request)
     {
@@ -87,7 +90,7 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         return Verdict.Deny;
     }
 
-    // The session also refuses a batch that is invalid here, as it decodes the same bytes.
+    // A batch that cannot be decoded is not denied here: the session decodes the same bytes, and refuses it.
     private static RequestDenied? DenialOf(Grant limited, Roles required, (long Number, ReadOnlyMemory<byte> Payload) batch)
     {
         if (!limited.Has(required)) return new RequestDenied(batch.Number, limited.Explain(required));
@@ -100,7 +103,7 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
             var missing = limited.MissingFor(required, command.Body.Span);
             if (missing == Roles.None || denied.Count == WireLimits.CausesMax) continue;
             if (lacking == Roles.None) lacking = missing;
-            if (missing == lacking) denied.Add(command.Sequence);   // One reason for all. The client repeats the others.
+            if (missing == lacking) denied.Add(command.Sequence);   // One role per denial; the rest are resent.
         }
 
         return denied.Count == 0 ? null : new RequestDenied(batch.Number, limited.Explain(lacking)) { Causes = denied };
@@ -121,7 +124,8 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         _ => default,
     };
 
-    // Encodes the message again. Fields that are appended to unread bytes could become a part of the client's last field.
+    // Decodes and re-encodes the message. If the identity were appended to unchecked bytes, it could become a
+    // part of the client's last field.
     private Verdict AddIdentity(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message)
     {
         try
@@ -137,7 +141,7 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         }
     }
 
-    // The serializer's own decoders: another one might read the same bytes differently.
+    // Uses the serializer's own decoders, because another decoder might read the same bytes differently.
     private static (long Number, ReadOnlyMemory<byte> Payload) Read(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message)
     {
         try

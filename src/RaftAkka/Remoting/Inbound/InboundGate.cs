@@ -34,7 +34,8 @@ internal sealed class InboundGate(
     private bool _isSelection;
     private volatile bool _isShared;
 
-    // Why messages between servers are dropped; empty until the host name is looked up, null if they are accepted.
+    // Why messages between servers are dropped: empty while the DNS lookup is pending, null if they are
+    // accepted.
     private volatile string? _peerRefusal;
 
     /// <summary>The address in the other side's handshake; null before the handshake.</summary>
@@ -44,12 +45,14 @@ internal sealed class InboundGate(
     public ulong Uid { get; private set; }
 
     /// <summary>
-    /// Whether a server's handshake has a host name, of which the gate does not know whether the connection comes from there.
-    /// Until <see cref="OnHostFound"/>, no messages between servers pass.
+    /// Whether a server's handshake names a host that needs a DNS lookup, to check that the connection comes
+    /// from that host. No messages between servers pass until <see cref="OnHostFound"/>.
     /// </summary>
     public bool HasUnknownHost { get; private set; }
 
-    /// <summary>Whether the handshake names a server whose host is not, or not yet, known to be the caller's.</summary>
+    /// <summary>
+    /// Whether the handshake claims a server's address that is not confirmed, or not yet, as the caller's.
+    /// </summary>
     public bool DoubtsOrigin => _peerRefusal is not null;
 
     /// <summary>Whether the other side has sent more than a handshake and heartbeats.</summary>
@@ -73,8 +76,8 @@ internal sealed class InboundGate(
     /// <summary>Call with each frame that this system sends, on any thread.</summary>
     public void OnSending(ReadOnlySpan<byte> frame) => FindApplicationMessage(frame);
 
-    /// <summary>Call when the host name in the handshake is looked up, on any thread.</summary>
-    /// <param name="refusal">Why the connection does not come from there; null if it does.</param>
+    /// <summary>Call, on any thread, when the DNS lookup of the handshake's host name has finished.</summary>
+    /// <param name="refusal">Why the connection does not come from that host; null if it does.</param>
     public void OnHostFound(string? refusal) => _peerRefusal = refusal;
 
     /// <summary>Decides what to do with a frame.</summary>
@@ -126,8 +129,8 @@ internal sealed class InboundGate(
             case Associate:
                 return Origin is null ? OnHandshake(handshake) : Close("sent a second handshake");
 
-            // After a plain disassociate, Akka keeps an actor for the peer for days. If it need not, tell it that the peer is
-            // shutting down.
+            // After a plain disassociate, Akka keeps an actor for the peer for days. If that state is not
+            // needed, tell Akka that the peer is shutting down.
             case Disassociate when !HasLastingState:
                 Replacement = ShuttingDown;
                 return Verdict.Replace;
@@ -160,7 +163,8 @@ internal sealed class InboundGate(
         return caller is not null && rules.ChecksHostOf(origin) ? CheckHost(origin, caller) : Verdict.Pass;
     }
 
-    // Akka's other messages may come from anywhere: only Raft's servers are what they say they are.
+    // Checks that a server connects from the host that it claims. Only Raft's messages need this proof;
+    // Akka's other messages may come from anywhere.
     private Verdict CheckHost(Address origin, IPAddress from)
     {
         if (!InboundRules.TryReadIp(origin, out var stated))
@@ -202,7 +206,8 @@ internal sealed class InboundGate(
         return Verdict.Replace;
     }
 
-    // In a system that also receives other messages, only Raft's need a role and the sender's own address.
+    // In a system that also receives other messages, only Raft messages are checked for a role and for a
+    // forged sender.
     private Verdict OnAnyEnvelope(ReadOnlySpan<byte> envelope)
     {
         ReadOnlySpan<byte> message = default, sender = default;
@@ -216,7 +221,7 @@ internal sealed class InboundGate(
         if (fields.IsMalformed || !TryPath(sender, out sender) || !Payload.TryRead(message, out var payload))
             return Close("sent an invalid Akka.Remote message");
 
-        // Akka delivers a selection inside a selection as well.
+        // Unwrap nested actor selections, because Akka delivers those, too.
         var selections = 0;
         for (; payload.Serializer == Payload.Selections; selections++)
             if (!Payload.TryReadSelected(payload.Message, out payload)) return Close("sent an invalid Akka.Remote message");
@@ -279,10 +284,10 @@ internal sealed class InboundGate(
             return path is [] or [(byte)'/'] ? OnSelection(payload.Message, sender) : Drop($"a selection for {Printable(path)}");
         if (!IsAllowed(payload, out var required)) return Drop(payload);
 
-        // Akka resolves "..", which leads out of the group.
+        // Refuse "..": Akka resolves it, so the path could lead out of the group.
         if (!IsBelow(path, "/user"u8) || path.IndexOf("/.."u8) >= 0) return Drop($"a message for {Printable(path)}");
 
-        // Replies, which need no role, also go to clients in a server's system.
+        // A reply needs no role, and may also be addressed to a client actor outside the groups.
         var names = path["/user/"u8.Length..];
         var group = names.IndexOf((byte)'/') is >= 0 and var end ? names[..end] : names;
         return rules.OnlyReplies || required == Roles.None || rules.IsGroup(group)
@@ -366,7 +371,8 @@ internal sealed class InboundGate(
     private Verdict Drop(in Payload payload) => Drop(
         $"a message that is not one of Raft's: serializer {payload.Serializer}, manifest '{Printable(payload.Manifest)}'");
 
-    // Running servers cannot know that a group is still starting here, and they repeat their messages.
+    // Drop silently if the group is still starting here. Other servers cannot know that, and they repeat
+    // their messages.
     private Verdict DropUnlessAnnounced(ReadOnlySpan<byte> group, string what) =>
         rules.Hosted.Find(group) is { IsAnnounced: true } ? Verdict.Ignore : Drop(what);
 

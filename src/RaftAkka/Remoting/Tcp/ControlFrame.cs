@@ -20,7 +20,7 @@ internal enum AkkaCommand
 /// <param name="IsLasting">Whether the sender of a handshake has <see cref="LastingAssociations"/>.</param>
 internal readonly record struct ControlFrame(AkkaCommand Command, Address? Origin, ulong Uid, bool IsLasting)
 {
-    // Akka and 0.8.0 skip a field that they do not know.
+    // An extra protobuf field. Akka and RaftAkka 0.8.0 skip it, because they do not know it.
     private const int LastingField = 15;
     private const int CommandField = 2;
     private const int TagShift = 3;

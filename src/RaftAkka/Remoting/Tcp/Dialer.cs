@@ -26,7 +26,9 @@ internal sealed class Dialer(
 
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);   // RFC 8305 §5.
 
-    // A frozen or refused server accepts connections, and would win each race. The next one starts after it.
+    // The last IP address dialed for each system that has not sent a handshake. A frozen or refusing server
+    // still accepts connections, and would win every connection race. So the next race starts at the
+    // following address.
     private readonly ConcurrentDictionary<Address, IPAddress> _unanswered = [];
 
     public Func<string, AddressFamily, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } =
@@ -68,7 +70,8 @@ internal sealed class Dialer(
     /// <param name="ownReason">Why this side closed it; null if the other side did.</param>
     public void OnNoAnswer(Address remote, string? ownReason)
     {
-        // In TLS 1.3, the handshake ends for this side before the other one has checked the certificate.
+        // The cause may be a refused certificate: in TLS 1.3, this side finishes the handshake before the
+        // other side has checked the certificate.
         var reason = ownReason ?? "it closed the connection without an answer, and its log says why. "
             + (handshakes?.DescribeRefusal() ?? "It may need TLS, which is off here (raft.secret or "
                 + "raft.tls; for the tools, RAFTAKKA_SECRET_FILE)")
@@ -93,7 +96,7 @@ internal sealed class Dialer(
         return new InvalidAssociationException($"Cannot connect to {remote}: {what}");
     }
 
-    // .NET's ConnectAsync would add the socket to .NET's own epoll set for good.
+    // Avoids .NET's ConnectAsync, which would add the socket to .NET's own epoll set permanently.
     private static async Task ConnectAsync(Socket socket, IPEndPoint remote, CancellationToken stop)
     {
         if (SocketWatch.TryCreate(socket) is not { } watch)
@@ -114,14 +117,15 @@ internal sealed class Dialer(
             var error = (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
             if (error != 0) throw new SocketException(error);
 
-            // The kernel had no memory for the wait.
+            // The wait has ended without a connection, because the kernel had no memory for the wait.
             if (!socket.Connected) throw new SocketException((int)SocketError.NoBufferSpaceAvailable);
         }
 
         socket.Blocking = true;   // NetworkStream requires it.
     }
 
-    // A server that is down is routine. A refused certificate needs an operator, even if other servers work.
+    // Warn only about TLS failures. A server that is down is routine, but a refused certificate needs an
+    // operator, even if other servers work.
     private void Record(Address remote, DialFailure failure)
     {
         if (failures.Record(remote, failure) && failure.IsOfTls)
@@ -142,7 +146,7 @@ internal sealed class Dialer(
             var found = await Resolve(remote.Host, family, stop).ConfigureAwait(false);
             var first = _unanswered.TryGetValue(remote, out var last) ? Array.IndexOf(found, last) + 1 : 0;
 
-            // The last address still gets half of the time.
+            // Shorten the delay between attempts, so that the last address still gets half of the timeout.
             var share = settings.ConnectTimeout / (2 * found.Length);
             return await ConnectionRace.RunAsync<IPAddress>(
                 [.. found[first..], .. found[..first]], ToAddressAsync,

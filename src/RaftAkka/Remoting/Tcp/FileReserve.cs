@@ -7,8 +7,8 @@ using RaftAkka.Platform;
 namespace RaftAkka.Tcp;
 
 /// <summary>
-/// Keeps clients from the last quarter of the process's file descriptors. A new socket gets the lowest free
-/// descriptor, so its number tells how many are in use, by all ports, files and the application, and nothing
+/// Reserves the last quarter of the process's file descriptors, so that clients cannot use them up. A new
+/// socket gets the lowest free descriptor, so its number tells how many the whole process uses, and nothing
 /// has to be counted. Each port has one of these objects. Thread-safe.
 /// </summary>
 /// <param name="limit">Returns the process's limit for open files, which can change.</param>
@@ -25,9 +25,9 @@ internal sealed class FileReserve(Func<long> limit, RemoteWarnings? warnings)
 
     private long Reserved => Math.Min(limit() / 4, ReservedMax);
 
-    /// <summary>Why a connection may not stay; null if it may.</summary>
+    /// <summary>Why a connection must be closed; null if it may stay open.</summary>
     /// <param name="socket">An accepted socket.</param>
-    /// <param name="share">The part of the reserve that such a connection may use.</param>
+    /// <param name="share">The fraction of the reserve that this kind of connection may use.</param>
     public string? RefusalOf(Socket socket, double share = 0) =>
         socket.SafeHandle.DangerousGetHandle() < limit() - (long)(Reserved * (1 - share)) ? null : Reason;
 
@@ -36,8 +36,9 @@ internal sealed class FileReserve(Func<long> limit, RemoteWarnings? warnings)
         + "and for other servers. Raise the limit (ulimit -n, systemd's LimitNOFILE)";
 
     /// <summary>
-    /// Admits a connection that may be a server's or a health check's, even into the reserve. A few fit
-    /// there. Each further one displaces the oldest of the host with the most, so idle ones keep nobody out.
+    /// Admits a new connection even into the reserve, because it may come from a server or a health check.
+    /// Only a few such connections fit. Each further one evicts the oldest connection of the host that has
+    /// the most, so idle connections cannot lock others out.
     /// </summary>
     /// <returns>Why the connection is refused; null if it is admitted.</returns>
     public string? TryAddGuest(Socket socket, IPAddress host)
@@ -58,12 +59,15 @@ internal sealed class FileReserve(Func<long> limit, RemoteWarnings? warnings)
 
         warnings?.Warn(oldest.Host, $"A connection from {oldest.Host} was closed: {Reason}.");
         Displacing?.Invoke(oldest.Socket);
-        oldest.Socket.Dispose();   // Now, or a burst would take descriptors faster than they return.
-        SocketThreads.OnDisposed(oldest.Socket);   // Its TLS handshake may wait.
+        oldest.Socket.Dispose();   // At once, or a burst would use descriptors faster than they are freed.
+        SocketThreads.OnDisposed(oldest.Socket);   // Wakes its TLS handshake, if one is waiting.
         return null;
     }
 
-    /// <summary>The warning for a failed accept. .NET's own text blames the system for both limits.</summary>
+    /// <summary>
+    /// The warning for a failed accept. .NET's own message blames the system's limit even if the process's
+    /// limit was reached.
+    /// </summary>
     public static string AcceptFailure(Exception e) => "Could not accept a connection; retrying: "
         + (e is SocketException { SocketErrorCode: SocketError.TooManyOpenSockets }
             ? $"too many open files. Raise the process's limit of {LibC.OpenFilesMax()} (ulimit -n, "

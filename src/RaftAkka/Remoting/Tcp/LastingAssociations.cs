@@ -17,8 +17,8 @@ namespace RaftAkka.Tcp;
 /// healthy peer. This adapter presents each such fault to Akka as an open connection that breaks.
 /// </para>
 /// <para>
-/// If the peer forgets its numbers after a fault, this end must forget them, too. So each handshake says that
-/// its sender keeps them, and the adapter changes nothing for a peer whose handshake does not.
+/// If the peer discards its sequence numbers after a fault, this end must discard them, too. So the adapter
+/// adds a flag to each handshake, and changes nothing for a peer whose handshake lacks the flag.
 /// </para>
 /// </remarks>
 internal sealed class LastingAssociations : Transport
@@ -62,8 +62,8 @@ internal sealed class LastingAssociations : Transport
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        // Akka stashes an inbound connection that arrives during this dial. Even if it has closed by then,
-        // Akka later reads from it instead of the dialed one.
+        // Register the dial, because Akka stashes an inbound connection that arrives during it. Akka later
+        // reads from that connection instead of the dialed one, even if it has closed by then.
         var dial = _handoffs.Add(remoteAddress, isIncoming: false);
         try
         {

@@ -56,13 +56,15 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
                 OnFrame(frame);
                 break;
 
-            // A peer that shuts down says so in a frame. DotNetty also reports a shutdown for each reset.
+            // Report a plain break, whatever the stated reason: DotNetty reports every reset as a shutdown,
+            // and a peer that really shuts down says so in a frame.
             case Disassociated when _handshake.IsLasting:
                 Break();
                 Detach();
                 break;
 
-            // Akka does not disassociate a dial that closes before its handshake.
+            // Detach here, because Akka does not call Disassociate for a dial that closes before its
+            // handshake.
             case Disassociated:
                 _akka!.Notify(ev);
                 Detach();
@@ -103,7 +105,7 @@ internal sealed class LastingConnection : AssociationHandle, IHandleEventListene
         if (read.IsLasting) _handoffs.Attach(_link!, Break);
     }
 
-    // Akka then calls Disassociate.
+    // Reports a broken connection to Akka, which then calls Disassociate.
     private void Break() => _akka!.Notify(new Disassociated(DisassociateInfo.Unknown));
 
     private void Detach()

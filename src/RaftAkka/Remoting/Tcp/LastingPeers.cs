@@ -14,7 +14,7 @@ internal sealed class LastingPeers(TimeSpan outageMax, Func<TimeSpan> clock)
     private readonly Lock _gate = new();
     private readonly Dictionary<Address, Peer> _peers = [];
 
-    /// <returns>Null if Akka should learn that a dial to this peer fails.</returns>
+    /// <returns>The peer's last handshake; null if Akka should see a failed dial to this peer.</returns>
     public ByteString? HandshakeOf(Address peer)
     {
         lock (_gate) return Find(peer) is { } known && !IsOverdue(known) ? known.Handshake : null;
@@ -54,7 +54,7 @@ internal sealed class LastingPeers(TimeSpan outageMax, Func<TimeSpan> clock)
             if (Find(peer)?.Uid == uid) _peers.Remove(KeyOf(peer));
     }
 
-    // Akka dials "tcp", and handshakes say "akka.tcp".
+    // Normalizes the protocol: Akka dials "tcp", but handshakes say "akka.tcp".
     private static Address KeyOf(Address peer) => peer.WithProtocol("tcp");
 
     private Peer? Find(Address peer) => _peers.GetValueOrDefault(KeyOf(peer));

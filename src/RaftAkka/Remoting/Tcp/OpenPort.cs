@@ -8,23 +8,25 @@ using RaftAkka.Tls;
 namespace RaftAkka.Tcp;
 
 /// <summary>A port that would serve data to callers without credentials.</summary>
-/// <param name="Name">The port in messages, with its address.</param>
+/// <param name="Name">How error messages refer to the port, including its address.</param>
 /// <param name="Resolve">Finds the IP addresses to which it may be bound.</param>
 internal sealed record OpenPort(string Name, Func<IPAddress[]> Resolve)
 {
     public const string NoTls = "has no TLS";
 
-    /// <summary>Why it is open, as the rest of a sentence.</summary>
+    /// <summary>Why the port is unsecured, as text that follows its name in a sentence.</summary>
     public string Gap { get; init; } = NoTls;
 
-    /// <summary>The open ports of a server in an actor system of RaftAkka's.</summary>
+    /// <summary>The unsecured ports of a server in an actor system that RaftAkka has created.</summary>
     public static IEnumerable<OpenPort> OfServer(RaftNodeSettings server, Config config) =>
         TlsSettings.IsOn(config)
             ? []
             : ((string?[])[server.Listen ?? server.OwnAddress, server.ListenClients]).OfType<string>()
                 .Select(bound => OnFirstAddress($"Raft's port {bound}", Addresses.HostOf(bound), config));
 
-    /// <summary>A port of <see cref="ListenSocket"/>, which takes the first address of a name.</summary>
+    /// <summary>
+    /// A port opened by <see cref="ListenSocket"/>, which binds to a host name's first address.
+    /// </summary>
     public static OpenPort OnFirstAddress(string name, string host, Config config)
     {
         var tcp = new SettingReader(config.GetValue(TcpSettings.Section), TcpSettings.Section, []);
@@ -45,7 +47,7 @@ internal sealed record OpenPort(string Name, Func<IPAddress[]> Resolve)
         }
         catch (SocketException)
         {
-            return false;   // The name may resolve a moment later, or on the machine that 'check' is for.
+            return false;   // The name may resolve later, or on the machine that 'check' is run for.
         }
     }
 }

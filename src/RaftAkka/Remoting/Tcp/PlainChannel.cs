@@ -2,7 +2,9 @@ using System.Net.Sockets;
 
 namespace RaftAkka.Tcp;
 
-/// <summary>An unencrypted channel for which .NET waits. It calls back on the pool.</summary>
+/// <summary>
+/// An unencrypted channel that uses .NET's asynchronous socket calls. Its callbacks run on the thread pool.
+/// </summary>
 #pragma warning disable CA1001 // EndReceiving and EndSending dispose the fields, each on the thread that used its own last.
 internal sealed class PlainChannel : ByteChannel
 #pragma warning restore CA1001

@@ -6,14 +6,16 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Tcp;
 
-/// <summary>What protects the ports of Akka.Remote in an application's actor system.</summary>
+/// <summary>Checks how the Akka.Remote ports of an application's actor system are secured.</summary>
 internal static class RemotingPorts
 {
     /// <summary>Whether one of the transports is RaftAkka's, which reads the top-level <c>raft</c>.</summary>
     public static bool HasOwnTransport(ActorSystem system) =>
         TransportsOf(system).Any(path => IsOwn(TypeOf(system.Settings.Config, path)));
 
-    /// <summary>The mistake of a secret or <c>raft.tls</c> that the transport ignores; or null.</summary>
+    /// <summary>
+    /// An error message if a secret or <c>raft.tls</c> is set but the transport ignores it; otherwise null.
+    /// </summary>
     public static string? IgnoredTls(Config config)
     {
         if (!TlsSettings.IsOn(config) || IsOwn(TypeOf(config, TcpSettings.Section))) return null;
@@ -56,7 +58,8 @@ internal static class RemotingPorts
 
     private static bool IsOwn(Type? transport) => transport?.IsAssignableTo(typeof(TcpTransport)) is true;
 
-    // In Akka, a setup replaces the whole section ssl, and its validator replaces suppress-validation.
+    // In Akka, a DotNettySslSetup replaces the whole ssl section, and its custom validator overrides
+    // suppress-validation.
     private static string? GapOf(ActorSystem system, string transport)
     {
         var config = system.Settings.Config;

@@ -6,8 +6,8 @@ namespace RaftAkka.Tcp;
 
 /// <summary>
 /// An outgoing connection to a known peer, which Akka sees as open before it really is. It answers Akka's
-/// handshake with the peer's last one, and refuses all frames until the same incarnation has answered the
-/// real dial. Akka keeps refused messages, and offers them again. Thread-safe.
+/// handshake by replaying the peer's last handshake, and refuses all frames until the same incarnation has
+/// answered the real dial. Akka keeps refused messages, and offers them again. Thread-safe.
 /// </summary>
 internal sealed class ResumedConnection(
     Address local, Address remote, ByteString knownHandshake, Transport transport, LastingPeers peers)
@@ -28,7 +28,10 @@ internal sealed class ResumedConnection(
         Closed,
     }
 
-    /// <summary>Gets the peer, the cause, and whether the dial was the first since a handshake.</summary>
+    /// <summary>
+    /// Called when the dial fails, with the peer, the cause, and whether it was the first dial since the
+    /// peer's last handshake.
+    /// </summary>
     public required Action<Address, Exception, bool> Failed { get; init; }
 
     public override bool Write(ByteString payload)
@@ -92,8 +95,8 @@ internal sealed class ResumedConnection(
             return;
         }
 
-        // Akka's messages and numbers are not meant for a new incarnation. Remember its handshake for the
-        // next dial.
+        // If the peer has restarted, break the connection: Akka's pending messages and sequence numbers
+        // belong to the old incarnation. Remember the new handshake for the next dial.
         peers.OnHandshake(RemoteAddress, frame);
         if (read.Uid == ControlFrame.Read(knownHandshake).Uid) TryChange(State.Dialing, State.Open);
         else TryBreak();
@@ -107,7 +110,7 @@ internal sealed class ResumedConnection(
         if (TryBreak()) Failed(RemoteAddress, cause, _isFirstDial);
     }
 
-    // Akka then calls Disassociate.
+    // Reports a broken connection to Akka, which then calls Disassociate.
     private bool TryBreak()
     {
         if (!TryChange(State.Dialing, State.Closed)) return false;

@@ -21,11 +21,11 @@ internal sealed partial class TcpConnection
 
     private LinkProgress? _progress;
 
-    // The buffer bytes beyond an idle connection's, as last reported to the transport.
+    // The receive buffer's size beyond the idle size, as last reported to the transport.
     private int _reportedInput;
     private bool _hasHandshake;
 
-    // A server's handshake, while its host name is looked up. Nothing is read meanwhile.
+    // Holds a server's handshake during the DNS lookup of its host name. Nothing is read meanwhile.
     private ByteString _handshake = ByteString.Empty;
     private Task<string?>? _hostLookup;
 
@@ -68,7 +68,8 @@ internal sealed partial class TcpConnection
         }
     }
 
-    // Runs on the thread of the last read, so the lookup's end cannot overtake it.
+    // Runs on the thread of the last read, so reading cannot resume before that read has finished, however
+    // fast the DNS lookup is.
     private void PauseOrEndReading()
     {
         if (_hostLookup is { } lookup) _ = ResumeReadingAsync(lookup);
@@ -134,8 +135,9 @@ internal sealed partial class TcpConnection
     {
         if (_progress?.OnRead(isInsideFrame) != true) return !_isClosed;
 
-        // Akka's failure detector only sees whole frames, so it gets a heartbeat. The sender gets an empty frame as
-        // its receipt, which Akka's own transport and older releases ignore.
+        // A large frame is arriving slowly. Akka's failure detector only sees whole frames, so give it a
+        // heartbeat. Send the sender an empty frame as a receipt, which Akka's own transport and older
+        // releases ignore.
         _hasSlowBytes = true;
         _listener?.Notify(AkkaHeartbeat);
         if (Volatile.Read(ref _hasWritten)) Write(ByteString.Empty);
@@ -185,8 +187,9 @@ internal sealed partial class TcpConnection
         return !_isClosed;
     }
 
-    // After a connection ends without a shutdown message, Akka expects the peer to come back and keeps its state for days.
-    // After Shutdown, it numbers its system messages from 0 again, and a peer that still runs discards them.
+    // Report Shutdown if Akka need not remember the peer; otherwise it expects the peer to come back, and
+    // keeps its state for days. Do not report it if system messages may be in use: Akka would number them
+    // from 0 again, and a peer that still runs would discard them.
     private DisassociateInfo ReasonForLoss =>
         _inbound is { HasLastingState: false } ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown;
 
@@ -225,8 +228,8 @@ internal sealed partial class TcpConnection
 
     private ReadOnlyMemory<byte> Park(ReadOnlyMemory<byte> frame) => _transport.Splicer?.Park(frame) ?? frame;
 
-    // Akka sends messages for a server to the latest connection from its address. So if this system only speaks with servers
-    // and clients of Raft, Akka gets the handshake after the lookup.
+    // Akka routes a server's messages to the newest connection that claims its address. So a Raft-only system
+    // holds back the handshake until DNS confirms that the connection comes from that host.
     private bool MustWaitForHost(ReadOnlySpan<byte> handshake)
     {
         if (_inbound is not { HasUnknownHost: true } gate) return false;
@@ -241,7 +244,8 @@ internal sealed partial class TcpConnection
         return true;
     }
 
-    // The connection stays open for the application, and DNS may have the new address of a restarted server only later.
+    // Repeats the lookup instead of closing: the application still needs the connection, and DNS may be slow
+    // to learn a restarted server's new address.
     private async Task FindHostAsync(InboundGate gate)
     {
         while (!_isClosed)
@@ -258,7 +262,7 @@ internal sealed partial class TcpConnection
     {
         lock (_gate)
         {
-            if (_isClosed) return false;   // Close has already released its place among the connections without a handshake.
+            if (_isClosed) return false;   // Close has already released its slot in the limit of pending handshakes.
             _hasHandshake = true;
         }
 
@@ -277,7 +281,8 @@ internal sealed partial class TcpConnection
     {
         if (IsIncoming) Attach(_transport.Handoffs.Add(origin, isIncoming: true));
 
-        // While a connection to an alias is open, the server would read that one instead of the client's others.
+        // Close a connection that was dialed at an alias of the server. While it is open, the server would
+        // read from it instead of the client's other connections.
         else if (_transport.Aliases.TryLearn(RemoteAddress, origin)) Close(DisassociateInfo.Shutdown);
     }
 

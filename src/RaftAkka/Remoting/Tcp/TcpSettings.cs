@@ -33,7 +33,9 @@ internal sealed record TcpSettings
     /// <summary>The line of HOCON that chooses this transport.</summary>
     public const string OwnTransport = $"{Section}.transport-class = \"RaftAkka.Tcp.TcpTransport, RaftAkka\"";
 
-    /// <summary>The key with which the transport does not listen on a free port of 127.0.0.1.</summary>
+    /// <summary>
+    /// The setting that keeps the transport from listening if its address is 127.0.0.1 with port 0.
+    /// </summary>
     public const string OnlyChosenPort = "only-chosen-port";
 
     private const int MinimumFrameBytesMax = 32_000;   // Akka's own minimum, for its own messages.
@@ -54,7 +56,10 @@ internal sealed record TcpSettings
     /// <summary>The port that other systems connect to; null if it is <see cref="Port"/>.</summary>
     public int? PublicPort { get; init; }
 
-    /// <summary>False for a client whose address is only a name: a multicast address, which nobody can dial.</summary>
+    /// <summary>
+    /// False for a client without a port. Its address only identifies it: a multicast address, which nobody
+    /// can dial.
+    /// </summary>
     public bool Listens => !IsUnreachable
         && (PublicPort is null || !IPAddress.TryParse(PublicHostname, out var ip) || !ip.IsIPv6Multicast);
 
@@ -151,13 +156,14 @@ internal sealed record TcpSettings
                 "is on, but this transport does not use Akka's TLS settings. Configure raft.tls instead. "
                     + "With WithRaftCluster, set UseRaftTransport to false, which keeps Akka's TLS.");
 
-        // An empty variable must not select the default, which accepts more than a node does.
+        // Refuse an empty value, as from an unset variable: the default accepts more messages than a node
+        // should.
         if (tcp.Find("inbound-messages") is not null) tcp.RequiredText("inbound-messages", "raft");
 
         var hostname = tcp.Text("hostname") ?? IPAddress.Any.ToString();
         var (port, publicPort) = (tcp.Count("port", 2552), tcp.Count("public-port", 0));
         var isUnreachable = tcp.Boolean(OnlyChosenPort, false) && (hostname, port) is ("127.0.0.1", 0);
-        if (isUnreachable) publicPort = 1;   // Akka would take the port 0 for none.
+        if (isUnreachable) publicPort = 1;   // Akka would treat port 0 as no port.
         var frameBytesMax = tcp.Bytes("maximum-frame-size", 128_000);
         if (frameBytesMax < MinimumFrameBytesMax)
             tcp.Refuse("maximum-frame-size", $"is {frameBytesMax} bytes; the minimum is {MinimumFrameBytesMax}.");
@@ -198,8 +204,9 @@ internal sealed record TcpSettings
     }
 
     /// <summary>
-    /// The value for <see cref="SilenceTimeout"/>. Akka's failure detector closes a connection after the sum of two settings, and
-    /// then keeps the peer's state for days.
+    /// The value for <see cref="SilenceTimeout"/>: slightly less than the heartbeat interval plus the
+    /// acceptable pause. After that sum, Akka's failure detector closes the connection, and keeps the peer's
+    /// state for days.
     /// </summary>
     /// <param name="system">The actor system's configuration.</param>
     public static TimeSpan SilenceTimeoutOf(Config system)
@@ -210,7 +217,9 @@ internal sealed record TcpSettings
             : 0.9 * (detector.GetTimeSpan("heartbeat-interval") + detector.GetTimeSpan("acceptable-heartbeat-pause"));
     }
 
-    /// <summary>What the callbacks of an open connection do.</summary>
+    /// <summary>
+    /// Whether the callbacks of an open connection run only RaftAkka's code, or may run the application's.
+    /// </summary>
     /// <param name="isOwnProcess">Whether this is one of our executables.</param>
     public SocketWork WorkIn(bool isOwnProcess) =>
         Accepted == InboundMessages.Replies || (Accepted == InboundMessages.Raft && isOwnProcess)
@@ -235,7 +244,8 @@ internal sealed record TcpSettings
         };
     }
 
-    // As in all of Akka's sections, a bare number is in milliseconds. Every timer accepts 24 days.
+    // As in all of Akka's sections, a bare number is in milliseconds. "infinite" becomes 24 days, which every
+    // timer accepts.
     private static TimeSpan TimeLimit(SettingReader tcp, string key, double seconds) =>
         Spelling.IsSame(tcp.Text(key) ?? "", "infinite")
             ? TimeSpan.FromDays(24)
@@ -280,7 +290,7 @@ internal sealed record TcpSettings
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable)
         {
-            return;   // The machine has lost that address. A client is served from any other one.
+            return;   // The machine has lost that address. A client can connect from any other.
         }
     }
 }

@@ -85,12 +85,12 @@ internal class TcpTransport : Transport, IDisposable
         var ofDials = new RemoteWarnings(Log, () => system.Scheduler.MonotonicClock);
         _dialer = new Dialer(Settings, _tls, RaftHost.Of(system).Dials, ofDials, AfterAsync);
 
-        // The same with TLS, so that a server's address does not depend on the encryption.
+        // The scheme is "tcp" with TLS, too, so that a server's address does not depend on encryption.
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = Settings.FrameBytesMax;
     }
 
-    /// <summary>The interval at which the certificate's end is checked.</summary>
+    /// <summary>The interval at which the certificate's expiry is checked.</summary>
     public static TimeSpan ExpiryCheckInterval { get; } = TimeSpan.FromDays(1);
 
     /// <summary>The interval at which connections are checked for timeouts.</summary>
@@ -125,7 +125,7 @@ internal class TcpTransport : Transport, IDisposable
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         if (Settings.Listens) _listenSocket = await ListenSocket.OpenAsync(Settings).ConfigureAwait(false);
-        _ = SocketThreads.Shared;   // Now, while the process has free file descriptors.
+        _ = SocketThreads.Shared;   // Create them now, while the process has free file descriptors.
         var place = (IPEndPoint?)_listenSocket?.LocalEndPoint;
         _listensOn = place?.Address ?? IPAddress.Any;
         var port = Settings.PublicPort ?? place!.Port;
@@ -147,7 +147,8 @@ internal class TcpTransport : Transport, IDisposable
         var hasServer = RaftHost.Of(System).Groups.HasServer;
         var link = Handoffs.Add(remoteAddress, isIncoming: false, hasServer && _rules?.IsClient(remoteAddress) == true);
 
-        // The other side checks where a connection comes from only if it takes this system for a server.
+        // Bind to the listening address only if the other side treats this system as a server. Only then does
+        // it check where the connection comes from.
         var source = hasServer || remoteAddress.System == System.Name ? _listensOn : IPAddress.Any;
         Socket? socket = null;
         try
@@ -174,7 +175,7 @@ internal class TcpTransport : Transport, IDisposable
         foreach (var connection in _connections.Keys) connection.Disassociate(nameof(Shutdown), Log);
         if (_connections.IsEmpty) _allClosed.TrySetResult();
 
-        // Live peers have read the disassociate message by then.
+        // Wait briefly, so that live peers can read the disassociate message.
         await Task.WhenAny(_allClosed.Task, AfterAsync(DrainTimeout)).ConfigureAwait(false);
         foreach (var connection in _connections.Keys) connection.Close(DisassociateInfo.Shutdown);
         return true;
@@ -219,7 +220,8 @@ internal class TcpTransport : Transport, IDisposable
         _limits.OnHandshake(connection.Host);
         if (_connections.TryGetValue(connection, out var socket))
         {
-            // Clients get a little of the reserve, so that 'raftakka status' works when another port is full.
+            // Clients may use a little of the file descriptor reserve, so that 'raftakka status' still works
+            // when another port has used up the other descriptors.
             var isPeer = !_isForClients && (connection.Origin is not { } from || _rules!.IsPeer(from));
             if (!isPeer && _files.RefusalOf(socket, share: 0.25) is { } full) return $"is a client, but {full}";
             _files.Keep(socket);
@@ -239,11 +241,16 @@ internal class TcpTransport : Transport, IDisposable
     /// <summary>Adds to the count of bytes in receive buffers.</summary>
     internal void CountInput(long change) => Interlocked.Add(ref _input, change);
 
-    /// <summary>Frees memory: closes one connection of the owner with the most unsent bytes.</summary>
+    /// <summary>
+    /// Frees memory: closes one connection of the certificate or host with the most unsent bytes.
+    /// </summary>
     internal void CloseSlowestReader() =>
         ConnectionLimits.Worst(_connections.Keys, one => one.Unsent, one => one.StalledChecks)?.CloseAsSlowReader();
 
-    /// <summary>Frees memory: closes one connection of the owner with the most bytes in incomplete frames.</summary>
+    /// <summary>
+    /// Frees memory: closes one connection of the certificate or host with the most bytes in incomplete
+    /// frames.
+    /// </summary>
     internal void CloseMostIncomplete() =>
         ConnectionLimits.Worst(_connections.Keys, one => one.Input, one => one.SilentChecks)?.CloseAsIncomplete();
 
@@ -358,14 +365,15 @@ internal class TcpTransport : Transport, IDisposable
 
     private void CheckAllTimeouts()
     {
-        // The checks wait for the pool, as the sockets do. After a pause they come in a burst, of which one counts.
+        // Checks are queued on the thread pool, like the sockets' work. After a pause they arrive in a burst,
+        // so run only the first one.
         lock (_checking)
         {
             var now = System.Scheduler.MonotonicClock;
             if (now - _lastCheck < CheckInterval / 2) return;
 
             _lastCheck = now;
-            if (!_isForClients) Splicer?.Expire();   // Both transports of a server share the messages.
+            if (!_isForClients) Splicer?.Expire();   // A server's two transports share the messages.
             foreach (var connection in _connections.Keys) connection.CheckTimeouts();
             if (!Settings.Listens)
                 foreach (var (connection, socket) in _connections) RoamingConnection.CloseIfLeftBehind(connection, socket);

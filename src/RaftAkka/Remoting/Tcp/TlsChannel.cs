@@ -26,7 +26,8 @@ internal sealed class TlsChannel : ByteChannel
         (_socket, _stream, _encrypted) = (socket, stream, ((SocketTlsStream)stream).Encrypted);
         _encrypted.Pauses.Begin();   // The handshake has ended its reads.
 
-        // TLS only decrypts whole records, and one of them can take longer than an election timeout.
+        // Report partial progress: TLS only decrypts whole records, and one record can take longer than an
+        // election timeout to arrive.
         _encrypted.Waiting = () =>
         {
             if (_encrypted.HasReturnedBytes) ReceivedPart();
@@ -121,7 +122,8 @@ internal sealed class TlsChannel : ByteChannel
         _stream.Dispose();
     }
 
-    // Without TLS's own closing message, the other side could not tell this end from one that an attacker forged.
+    // Send TLS's close_notify first. Without it, the other side could not tell this close from one that an
+    // attacker forged.
     private async Task SendEndAsync()
     {
         try

@@ -5,8 +5,8 @@ using RaftAkka.Tls;
 namespace RaftAkka.Tcp;
 
 /// <summary>
-/// A port that serves data has TLS, or is on loopback, or the user has opted out. Each way of hosting applies
-/// this rule before it serves a port, and only the names of its settings differ.
+/// The rule that a port which serves data must use TLS or be bound to loopback, unless the user has opted
+/// out. Every hosting mode applies the rule before it serves a port; only the names of the settings differ.
 /// </summary>
 /// <param name="Cure">The sentences that say how to secure the ports.</param>
 /// <param name="OptOut">The setting that permits open ports, as the user writes it.</param>
@@ -33,7 +33,9 @@ internal sealed record TlsRule(string Cure, string OptOut, bool HasOptedOut)
     public static string UseSecret(string setting) =>
         $"Make a secret with 'raftakka secret', and give it to all servers and clients in {setting}.";
 
-    /// <summary>The mistake that names each open port beyond loopback; null if there is none.</summary>
+    /// <summary>
+    /// An error message that lists each unsecured port that is not on loopback; null if there is none.
+    /// </summary>
     public string? MistakeOf(IEnumerable<OpenPort> ports)
     {
         if (HasOptedOut) return null;
@@ -46,7 +48,7 @@ internal sealed record TlsRule(string Cure, string OptOut, bool HasOptedOut)
                 + $"{OptOut} instead.";
     }
 
-    /// <param name="owner">Who would serve the ports, in the message.</param>
+    /// <param name="owner">How the error message refers to the component that would serve the ports.</param>
     /// <param name="ports">Its open ports.</param>
     /// <exception cref="RaftConfigurationException">A port breaks the rule.</exception>
     public void Require(string owner, IEnumerable<OpenPort> ports)

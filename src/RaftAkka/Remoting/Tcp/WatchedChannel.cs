@@ -4,7 +4,7 @@ using RaftAkka.Platform;
 
 namespace RaftAkka.Tcp;
 
-/// <summary>An unencrypted channel for which the <see cref="SocketThreads"/> wait.</summary>
+/// <summary>An unencrypted channel whose socket the <see cref="SocketThreads"/> poll.</summary>
 internal sealed class WatchedChannel : ByteChannel
 {
     private readonly SocketWatch _watch;
@@ -72,7 +72,7 @@ internal sealed class WatchedChannel : ByteChannel
     }
 
     /// <returns>
-    /// Whether it has begun to wait. Another thread may then already be running the callback.
+    /// True if it is now waiting for the socket. Another thread may then already be running the callback.
     /// </returns>
     private bool ReceiveOrWait()
     {
@@ -83,7 +83,7 @@ internal sealed class WatchedChannel : ByteChannel
         return true;
     }
 
-    /// <returns>Whether it has begun to wait.</returns>
+    /// <returns>True if it is now waiting for the socket.</returns>
     private bool SendOrWait()
     {
         _sendError = _watch.Send(ref _unsent);

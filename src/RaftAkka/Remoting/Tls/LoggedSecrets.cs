@@ -7,15 +7,15 @@ using RaftAkka.Settings;
 namespace RaftAkka.Tls;
 
 /// <summary>
-/// Keeps secrets from <c>akka.log-config-on-start</c>. Only values from Akka's own parser show one there.
-/// Akka logs after it has started its transports and extensions.
+/// Keeps <c>akka.log-config-on-start</c> from logging secrets. That log shows a secret only if Akka's own
+/// parser has read the value. Akka writes it after starting its transports and extensions.
 /// </summary>
 internal static class LoggedSecrets
 {
     private const string Key = "akka.log-config-on-start";
     private const string Cure = "Turn it off, or put the secret into a file, and set secret-file.";
 
-    /// <summary>Copies of the settings named <c>secret</c>, which print no secret.</summary>
+    /// <summary>Copies of the settings named <c>secret</c> that hide their values when printed.</summary>
     public static Config HiddenCopiesOf(Config system)
     {
         if (system.IsEmpty) return Config.Empty;
@@ -32,12 +32,14 @@ internal static class LoggedSecrets
             : HoconTree.FromText(HoconTree.ExactText(value));
     }
 
-    /// <summary>Refuses the settings of an actor system that has not yet logged them.</summary>
+    /// <summary>Throws if a starting actor system is about to log a secret with its settings.</summary>
     /// <exception cref="RaftConfigurationException">Akka would log a secret.</exception>
     public static void Prevent(Config system) => Refuse(
         system, $"Akka would log the secret that is written in the actor system's HOCON. {Cure}");
 
-    /// <summary>Refuses an actor system for which <see cref="Prevent"/> comes too late.</summary>
+    /// <summary>
+    /// Throws if an actor system has already logged a secret, so <see cref="Prevent"/> is too late.
+    /// </summary>
     /// <exception cref="RaftConfigurationException">Akka logs a secret.</exception>
     public static void Report(ActorSystem system) => Refuse(
         system.Settings.Config,

@@ -21,7 +21,9 @@ internal sealed record OpenConnection(
 /// </summary>
 internal sealed class OpenConnections(IScheduler scheduler, ILoggingAdapter log)
 {
-    /// <summary>Each check reads the files again.</summary>
+    /// <summary>
+    /// Longer than the credential store's interval, so that each check reads the files again.
+    /// </summary>
     public static readonly TimeSpan CheckInterval = 2 * TlsCredentialStore.CheckInterval;
 
     private readonly ConcurrentDictionary<OpenConnection, bool> _open = [];
@@ -39,7 +41,10 @@ internal sealed class OpenConnections(IScheduler scheduler, ILoggingAdapter log)
         if (Interlocked.Exchange(ref _hasTimer, 1) == 0) scheduler.RunOnPoolEvery(CheckInterval, Check, log);
     }
 
-    /// <summary>Call when Raft starts beside the application, whose port is already open then.</summary>
+    /// <summary>
+    /// Applies an admission rule to current and future connections. Call when Raft starts in an application
+    /// whose remoting port is already open.
+    /// </summary>
     public void Restrict(RemotingAdmission admission)
     {
         _admissions.Enqueue(admission);

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RaftAkka.Tls;
 
-/// <summary>The other side's certificate on one connection, with the CAs by which it was accepted.</summary>
+/// <summary>The other side's certificate on one connection, with the CAs that validated it.</summary>
 /// <param name="chain">The chain of the handshake.</param>
 /// <param name="acceptedBy">The credentials of the handshake.</param>
 /// <param name="store">Provides the reloaded credentials.</param>
@@ -17,7 +17,9 @@ internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy
     public static string Describe(X509Certificate2 certificate) =>
         $"its certificate ({certificate.Subject}, serial number {certificate.SerialNumber})";
 
-    /// <summary>Calls a function with the certificate and its CAs, in that order.</summary>
+    /// <summary>
+    /// Passes the certificate and its CAs, in that order, to a check, and returns the check's refusal.
+    /// </summary>
     public string? Judge(Func<IReadOnlyList<X509Certificate2>, string?> refusalOf)
     {
         var path = _path.Select(bytes => X509CertificateLoader.LoadCertificate(bytes)).ToList();
@@ -33,8 +35,8 @@ internal sealed class PeerCertificate(X509Chain chain, TlsCredentials acceptedBy
 
     /// <summary>
     /// Why the reloaded files require closing the connection; null if it may stay open. Expiry dates are
-    /// ignored, because a renewal on the other side does not reach an open connection. Call it at an
-    /// interval, on one thread at a time.
+    /// ignored, because an open connection keeps the old certificate even if the other side has renewed it.
+    /// Call it periodically, on one thread at a time.
     /// </summary>
     public string? Recheck() => store.Current is var current && current == _acceptedBy
         ? null

@@ -6,14 +6,16 @@ using RaftAkka.Platform;
 namespace RaftAkka.Tls;
 
 /// <summary>
-/// The socket below an <c>SslStream</c>, which would make two system calls for each record of 16 KiB. This stream receives many
-/// records in one call. It holds no buffer while it waits, and supports only asynchronous calls.
+/// A buffered socket stream for an <c>SslStream</c>, which by itself would make two system calls for each 16
+/// KiB record. This stream receives many records in one call. It holds no buffer while it waits, and supports
+/// only asynchronous calls.
 /// </summary>
 internal sealed class ReadAheadStream : NetworkStream
 {
     private const int BufferBytes = 64 * 1024;
 
-    // Dispose may run beside a read. It only drops the array, and a read returns it to the pool.
+    // Dispose may run concurrently with a read, so it only drops the array. Only a read returns it to the
+    // pool.
     private volatile byte[]? _bytes;
     private int _start;
     private int _end;
@@ -21,7 +23,9 @@ internal sealed class ReadAheadStream : NetworkStream
     public ReadAheadStream(Socket socket, SocketWatch? watch)
         : base(socket, ownsSocket: false) => (socket.Blocking, Watch) = (false, watch);
 
-    /// <summary>Waits for the socket; null if .NET does.</summary>
+    /// <summary>
+    /// Waits for the socket to become ready; null if .NET's asynchronous calls are used instead.
+    /// </summary>
     public SocketWatch? Watch { get; }
 
     /// <summary>The size of its buffer in bytes.</summary>
@@ -30,7 +34,10 @@ internal sealed class ReadAheadStream : NetworkStream
     /// <summary>Called before a read waits for the socket.</summary>
     public Action? Waiting { get; set; }
 
-    /// <summary>Each wait for the socket is a pause. TLS's reader reports those between its reads.</summary>
+    /// <summary>
+    /// Tracks when the <c>SslStream</c> is not decrypting. This stream reports its waits for the socket, and
+    /// <c>TlsChannel</c> reports the gaps between reads.
+    /// </summary>
     public ReadPauses Pauses { get; } = new();
 
     /// <summary>Whether a read has returned bytes since this was last set to false.</summary>

@@ -7,7 +7,7 @@ namespace RaftAkka.Tls;
 
 /// <summary>
 /// A caller at Akka.Remote's port can do everything that the application can. So that port refuses a
-/// certificate that would gain rights there which Raft's port denies it. Thread-safe.
+/// certificate whose rights Raft's port limits, because the caller could bypass those limits. Thread-safe.
 /// </summary>
 /// <param name="ofRaft">The settings of Raft's port, with certificates and rules.</param>
 /// <param name="ofPort">The rules in the section of Akka.Remote's port.</param>

@@ -6,7 +6,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Tls;
 
 /// <summary>
-/// Reads <c>raft.secret</c> and <c>raft.secret-file</c>. No message has a part of a secret.
+/// Reads <c>raft.secret</c> and <c>raft.secret-file</c>. Error messages never contain any part of a secret.
 /// </summary>
 internal static class SecretSettings
 {
@@ -18,7 +18,8 @@ internal static class SecretSettings
     private const string Cure = "Copy the whole output of 'raftakka secret'.";
     private const int FileCharactersMax = 16 << 10;
 
-    // A byte order mark remains if a file from Windows goes into a variable, or is appended to another.
+    // Includes the byte order mark, which remains if a Windows file is read into a variable or appended to
+    // another file.
     private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n', '\uFEFF'];
 
     /// <summary>Whether a configuration asks for a secret, even with an invalid value.</summary>
@@ -28,7 +29,7 @@ internal static class SecretSettings
         return SettingKeys.OfSecret.Any(key => IsSet(HoconTree.Find(raft, key)));
     }
 
-    /// <summary>The secrets, of which the first signs; none if the configuration has none.</summary>
+    /// <summary>The configured secrets; empty if there are none. The first one is used for signing.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static IReadOnlyList<ClusterSecret> From(Config config) => IsSet(config)
         ? Read(HoconTree.Find(config.Root, SettingKeys.Root), key => $"{SettingKeys.Root}.{key}")

@@ -6,7 +6,7 @@ namespace RaftAkka.Tls;
 /// <summary>Checks before a start that a server or client can work with its certificates.</summary>
 internal static class TlsCheck
 {
-    /// <summary>Loads and judges all files in <c>raft.tls</c>.</summary>
+    /// <summary>Loads and validates all files in <c>raft.tls</c>.</summary>
     /// <param name="config">The configuration.</param>
     /// <param name="server">The settings of the server; null for a client.</param>
     /// <param name="now">The time.</param>
@@ -28,7 +28,8 @@ internal static class TlsCheck
     private static List<string> Run(
         TlsSettings settings, CertificateUse use, DateTimeOffset now, bool hasData = false)
     {
-        // A cluster may need the vote of a server with data, which can get by with one usage.
+        // A missing extended key usage does not stop a server that has data: it can work with only one of the
+        // two usages, and the cluster may need its vote.
         var review = TlsCredentials.Require(settings).Review;
         return (review.FaultAt(now, use) ?? (hasData ? null : review.MissingUsage(use))) is { } fault
             ? throw new RaftConfigurationException("raft.tls", [fault])

@@ -19,11 +19,11 @@ internal sealed class TlsCredentialStore
     private readonly Lock _gate = new();
     private Dictionary<string, byte[]> _files;
     private volatile TlsCredentials _current;
-    private TlsCredentials? _held;   // Newer, but worse than the current ones. Time may change that.
+    private TlsCredentials? _held;   // Loaded, but worse than the current ones; may become valid.
     private volatile CertificateUse _use = CertificateUse.Client;
     private TimeSpan _lastCheck;
-    private string? _defect;   // Why the present files hold no credentials.
-    private string? _problem;   // The last one that was logged, until the files change.
+    private string? _defect;   // Why the files on disk yield no credentials.
+    private string? _problem;   // The last logged problem; reset when the files change.
     private volatile string? _lastingProblem;
 
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>
@@ -59,15 +59,15 @@ internal sealed class TlsCredentialStore
 
     public DateTimeOffset Now => _clock.Now;
 
-    /// <summary>Whether the last check has found the files that are in effect.</summary>
+    /// <summary>Whether the files on disk were the ones in effect at the last check.</summary>
     public bool IsUpToDate => Volatile.Read(ref _problem) is null;
 
     /// <summary>Why new connections fail; null if the certificate works.</summary>
     public string? Fault => Current.Review.FaultAt(Now, _use);
 
     /// <summary>
-    /// Why the present files are not in effect; null if they are. A renewal replaces one file after the
-    /// other, so only what two checks in a row have found counts.
+    /// Why the files on disk are not in effect; null if they are. A renewal replaces the files one by one, so
+    /// a problem is reported only if two consecutive checks have found it.
     /// </summary>
     public string? Refusal
     {
@@ -80,7 +80,9 @@ internal sealed class TlsCredentialStore
         }
     }
 
-    /// <summary>Says what the certificate and its successors must be good for. Default: a client.</summary>
+    /// <summary>
+    /// Sets the use that the current and later certificates must support. Default: client use.
+    /// </summary>
     public void UseFor(CertificateUse use)
     {
         // Without the lock: a server calls this, and must not wait for files.

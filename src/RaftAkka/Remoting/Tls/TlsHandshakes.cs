@@ -20,7 +20,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     /// <summary>Whether a server's certificate must name the server's host.</summary>
     public bool ChecksHost => settings.ChecksHost;
 
-    /// <summary>Whether a certificate tells who its owner is. All holders of a secret are alike.</summary>
+    /// <summary>Whether a certificate identifies its owner. With a shared secret, it does not.</summary>
     public bool TellsIdentity => !settings.HasSecret;
 
     /// <summary>Warns if this process's certificate expires soon. Call it once a day.</summary>
@@ -118,7 +118,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
                 if (!isDial || !ChecksHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
                 refusal = RefusalOf(certificate as X509Certificate2, chain, errors, current, isDial);
 
-                // A secret is only read at the start.
+                // No later recheck with a secret, because secrets are only read at startup.
                 if (refusal is null && !settings.HasSecret) stream.Peer = new PeerCertificate(chain!, current, credentials);
                 return refusal is null;
             }).ConfigureAwait(false);

@@ -29,7 +29,10 @@ internal sealed record TlsSettings(
             ClientsSection,
         ];
 
-    /// <summary>The keys that need <c>enabled</c>. An endpoint can use clients.* without it.</summary>
+    /// <summary>
+    /// The keys that have no effect without <c>enabled</c>. An endpoint can use the other clients.* keys
+    /// without it.
+    /// </summary>
     public static readonly IReadOnlyList<string> KeysOfFiles =
         ["certificate", "key", "authorities", "revoked", "access", "clients.authorities", "clients.revoked"];
 
@@ -38,17 +41,23 @@ internal sealed record TlsSettings(
     /// <summary>Whether a web server's clients need a certificate.</summary>
     public bool AsksForCertificate { get; private init; } = true;
 
-    /// <summary>The secrets that take the place of all files, and of which the first signs; or none.</summary>
+    /// <summary>
+    /// The secrets, which replace all certificate files; empty if there are none. The first one is used for
+    /// signing.
+    /// </summary>
     public IReadOnlyList<ClusterSecret> Secrets { get; private init; } = [];
 
     public bool HasSecret => Secrets.Count > 0;
 
-    /// <summary>Names the secrets in their order; empty without any.</summary>
+    /// <summary>The secrets' fingerprints, in order; empty if there are no secrets.</summary>
     public string Fingerprints => string.Join(", ", Secrets.Select(secret => secret.Fingerprint));
 
     private TlsSettings? Clients { get; init; }
 
-    /// <summary>The settings for connections at <c>raft.listen-clients</c>. Those that are not set are the same.</summary>
+    /// <summary>
+    /// The settings for connections at <c>raft.listen-clients</c>. Values that are not set for clients are
+    /// inherited.
+    /// </summary>
     public TlsSettings ForClients() => Clients ?? this;
 
     /// <summary>All files in the settings.</summary>
@@ -59,7 +68,10 @@ internal sealed record TlsSettings(
     // A record would print all members, also the password.
     public override string ToString() => HasSecret ? $"the secret {Fingerprints}" : $"{Section} with {Certificate}";
 
-    /// <summary>The settings for a transport, which starts before any extension checks the HOCON.</summary>
+    /// <summary>
+    /// Reads the settings for a transport. It first checks the HOCON for cycles, because a transport starts
+    /// before the extensions that do so.
+    /// </summary>
     public static TlsSettings? OfStarting(Config config)
     {
         HoconCycles.Refuse(config);
@@ -156,7 +168,7 @@ internal sealed record TlsSettings(
         return Enabled(tls) is null ? KeysOfFiles.FirstOrDefault(tls.Has) : null;
     }
 
-    // Null if the user has not decided, also after a mistake.
+    // Null if "enabled" is unset, auto or invalid.
     private static bool? Enabled(SettingReader tls)
     {
         if (tls.Text("enabled") is null or Auto) return null;
@@ -171,7 +183,8 @@ internal sealed record TlsSettings(
             ? value
             : config.GetConfig(Section)?.Root;
 
-    // A certificate of its own has a key of its own, and a CA its own revocation lists.
+    // Overrides the files in pairs: a section that sets a certificate also supplies its key, and one that
+    // sets CAs also supplies their revocation lists.
     private TlsSettings WithFiles(SettingReader section, string home)
     {
         var changed = this;

@@ -8,7 +8,8 @@ namespace RaftAkka.Tls;
 /// </summary>
 internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
 {
-    // .NET trusts only roots. It checks the rest of a chain all the same, and reports each fault.
+    // The errors that only say that a chain has no trusted root. .NET trusts only roots, but it still checks
+    // the rest of the chain, and reports each fault.
     private const X509ChainStatusFlags NoRoot =
         X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
@@ -25,19 +26,22 @@ internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
         return policy;
     }
 
-    // Equals compares only the issuer's name and the serial number, which anybody can copy.
+    // Compare the raw bytes: Equals compares only the issuer's name and the serial number, which anybody can
+    // copy.
     public bool Contains(X509Certificate2 certificate) =>
         listed.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 
-    /// <summary>Whether a chain that was valid once leads to one of these CAs, whatever its dates.</summary>
+    /// <summary>
+    /// Whether a previously validated chain still leads to one of these CAs, ignoring its dates.
+    /// </summary>
     /// <param name="path">A certificate and its CAs.</param>
     public bool Anchor(IReadOnlyList<X509Certificate2> path)
     {
-        // A renewed CA has another certificate for the same name and key.
+        // Match by name and key, because a renewed CA has a new certificate with the same name and key.
         if (path.Skip(path.Count > 1 ? 1 : 0).Any(ca => listed.Any(one => NameAndKey(one) == NameAndKey(ca))))
             return true;
 
-        // The list may now have the root instead of an intermediate CA.
+        // raft.tls.authorities may now list the root instead of an intermediate CA.
         return listed.Any(ca => ca.Subject == path[^1].Issuer && HasSigned(ca, path[^1]));
 
         static (string, string) NameAndKey(X509Certificate2 ca) => (ca.Subject, ca.GetPublicKeyString());
@@ -57,7 +61,8 @@ internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
             return $"its chain ends at the issuer {path[^1].Issuer}, which is not in raft.tls.authorities. "
                 + "List that CA, or append the intermediate CAs to the certificate's file";
 
-        // OpenSSL does not check the dates of the last certificate in a chain without a root.
+        // Check the dates here, because OpenSSL skips those of the last certificate in a chain without a
+        // root.
         foreach (var one in path)
             if (Validity.Of(one, one == path[0] ? "it" : $"its CA {one.Subject}").FaultAt(now) is { } fault)
                 return fault;

@@ -184,12 +184,13 @@ internal static class BatchCodec
             Fields.Status(IsKnown(later) ? later : status), result);
     }
 
-    // A status from a later release is decoded as the most similar known one.
+    // A newer status is sent twice: exactly, and as the most similar older status. The exact one is used if
+    // this release knows it.
     private static bool IsKnown(long later) =>
         later is > 0 and <= byte.MaxValue && Enum.IsDefined((CommandStatus)later);
 
-    // Earlier releases do not know QueryFailed, and would drop the whole message. As Malformed, the query
-    // also ends as failed and is not repeated.
+    // Earlier releases do not know QueryFailed, and would drop the whole message. So they see Malformed,
+    // which also fails the query without a retry.
     private static (long Status, long Later) OnTheWire(CommandStatus status) => status == CommandStatus.QueryFailed
         ? ((long)CommandStatus.Malformed, (long)status)
         : ((long)status, 0);

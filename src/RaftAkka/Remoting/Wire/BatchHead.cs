@@ -10,7 +10,7 @@ namespace RaftAkka.Wire;
 /// client encodes the payload directly behind them, so the serializer finds the whole message in one array.
 /// </summary>
 /// <param name="Batch">The number of the request.</param>
-/// <param name="Consistency">What the answers of queries promise; 0 for commands.</param>
+/// <param name="Consistency">The consistency level of queries; 0 for commands.</param>
 /// <param name="TraceParent">The trace of commands; empty for none.</param>
 /// <param name="Flag">Whether commands are urgent, or whether a query is a long poll.</param>
 /// <param name="AnswerPartBytes">The size of the messages that answer queries; 0 for one message.</param>
@@ -66,8 +66,8 @@ internal readonly record struct BatchHead(
     }
 
     /// <summary>
-    /// Returns the message with this head and a payload. If the payload's array is exactly this message,
-    /// nothing is copied. A later try has another number, so it gets a copy.
+    /// Returns the message with this head and a payload. If the payload's array already holds exactly this
+    /// message, nothing is copied. A retry has a different batch number in its head, so it needs a copy.
     /// </summary>
     /// <exception cref="WireFormatException">The message is too large for a frame.</exception>
     public byte[] Encode(string manifest, ReadOnlyMemory<byte> payload)

@@ -18,7 +18,7 @@ internal static class ClientReplies
         SplitsAnswers = message.SplitsAnswers,
         SupportsWitnesses = message.SupportsWitnesses,
 
-        // A cut name would differ from the client's.
+        // Omit a name that is too long, because a truncated name would not match the client's.
         CommandType = message.CommandType is { Length: <= WireLimits.TextLengthMax } name ? name : "",
         InProgress = { message.InProgress },
     };
@@ -82,8 +82,8 @@ internal static class ClientReplies
     public static SessionRegistered FromProto(string manifest, Proto.SessionRegistered proto) => new(
         Fields.Number(manifest, "the batch", proto.Batch), Fields.Index(manifest, "the session", proto.Session));
 
-    // A release that does not know a reason would repeat the request until it times out. As Malformed, it
-    // ends at once.
+    // A client that does not know a reason would retry until its timeout. So newer reasons are sent as
+    // Malformed, which fails the request at once, with the exact reason in LaterReason.
     public static IMessage ToProto(BatchRefused message)
     {
         var isLater = message.Reason is RefusalReason.NotPermitted or RefusalReason.DiskReserved;

@@ -5,7 +5,7 @@ namespace RaftAkka.Wire;
 
 /// <summary>
 /// The manifest of each message on the wire: letters for the message, and a number for the version of its
-/// format. Manifests are never reused: that of a removed message moves to <see cref="Reserved"/>.
+/// format. Manifests are never reused: a removed message's manifest moves to <see cref="Reserved"/>.
 /// </summary>
 internal static class Manifests
 {

@@ -164,8 +164,9 @@ internal static class MemberMessages
         };
     }
 
-    // Clients do not need the ids of removed servers, and ten thousand of them would make the message too
-    // long. The last ones are included for display. Earlier releases would show the founding id among them.
+    // Sends only the last ids of removed servers, for display: clients do not need them, and ten thousand
+    // would make the message too long. Omits the marks, because earlier releases would show the founding id
+    // as a removed server.
     private static ByteString ToProto(Configuration members) => UnsafeByteOperations.UnsafeWrap(
         ConfigurationCodec.Encode(
             members.WithRemovedAtMost(WireLimits.RemovedMax).WithMarks(default)));

@@ -52,7 +52,8 @@ internal static class QuorumCodec
     private static Proto.VoterDisk ToProto(VoterDisk voter) =>
         new() { Server = voter.Server.Value, Disk = voter.Disk.Value };
 
-    // The generated parser would create any number of voters before they could be counted.
+    // Parsed by hand, because the generated parser would allocate any number of voters before the limit could
+    // be checked.
     private static ReadQuorum Read(ReadOnlyMemory<byte> bytes)
     {
         var (leader, term) = ("", 0L);
