@@ -160,7 +160,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     // Akka requires this behaviour, but the constructor replaces it with the first role's.
     protected override void OnReceive(object message) => Unhandled(message);
 
-    // The sessions refuse such a request. One that has bypassed them is dropped.
+    // Drops a request for another cluster or group. The sessions refuse those, so this one has bypassed them.
     private bool IsForAnotherGroup(object message) =>
         message is IClusterRequest request
         && (request.Cluster != Server.Settings.Cluster || request.Group != Server.Settings.Group);

@@ -7,9 +7,10 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server;
 
 /// <summary>
-/// Reads a server's state for the gauges, on the thread that collects metrics. The server does not wait, and does not
-/// publish anything for it. So this class only reads single numbers and references, which are atomic on 64-bit machines,
-/// and arrays that are replaced but never changed. Two values of one sample can be of different moments.
+/// Reads a server's state for the gauges, on the thread that collects metrics, without synchronizing with the
+/// server. So this class only reads single numbers and references, which are atomic on 64-bit machines, and
+/// arrays that are replaced but never changed. The values in one sample may come from different points in
+/// time.
 /// </summary>
 internal sealed class ServerReading(RoleContext context, Func<Role> role, BackupHealth? backups) : IObservedServer
 {

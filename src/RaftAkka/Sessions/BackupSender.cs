@@ -13,10 +13,10 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Sessions;
 
 /// <summary>
-/// Sends one backup to one client, on its own thread. First it confirms an empty linearizable read. Then the
-/// server provides a snapshot that includes at least what this read saw, and so everything that was
-/// acknowledged before. Then it sends the snapshot's file, with a limited number of unacknowledged chunks. The
-/// server does not delete the snapshot meanwhile. A backup that may lag begins without the read.
+/// Sends one backup to one client, on its own thread. It first makes an empty linearizable read, unless the
+/// backup may lag. The server then provides a snapshot that includes at least what this read saw, and so
+/// every write acknowledged before it. The actor sends the snapshot's file, with a limited number of
+/// unacknowledged chunks. The server does not delete the snapshot meanwhile.
 /// </summary>
 internal sealed class BackupSender : UntypedActor
 {
@@ -52,7 +52,7 @@ internal sealed class BackupSender : UntypedActor
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    // Every client can send messages to this actor.
+    // Check the sender, because any client can send messages to this actor.
     private bool IsFromClient => Sender.Equals(_client);
 
     protected override void PreStart()
@@ -147,7 +147,7 @@ internal sealed class BackupSender : UntypedActor
     {
         if (next.Offset < _acknowledged || next.Offset > _next) return;   // Late or invalid.
 
-        if (next.Offset > _acknowledged) _lastProgress = Now;   // A repetition could otherwise keep the snapshot for ever.
+        if (next.Offset > _acknowledged) _lastProgress = Now;   // Or repeated requests could hold the snapshot forever.
         if (next.Offset == sent.Bytes)
         {
             Context.Stop(Self);

@@ -28,7 +28,7 @@ internal sealed class ClientSession : UntypedActor
 {
     private const int ConnectionLostDivisor = 4;
 
-    // Limits how many messages a client that renews too often sends to a busy state machine.
+    // Throttles session renewals, so that a client that renews too often cannot flood a busy state machine.
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(1);
 
     private readonly RaftNodeSettings _settings;
@@ -90,7 +90,8 @@ internal sealed class ClientSession : UntypedActor
 
     protected override void OnReceive(object message)
     {
-        // Every client can send messages to this actor, and to all such actors at once if its server accepts Akka's wildcards.
+        // Accept requests only from this session's client. Any client can send messages to this actor, and to
+        // all such actors at once if the server accepts Akka's wildcards.
         if (message is IClientRequest && !Sender.Equals(_clientRef))
         {
             Unhandled(message);
@@ -133,7 +134,8 @@ internal sealed class ClientSession : UntypedActor
         });
     }
 
-    // A client at the address for clients cannot reach the members' own addresses, and keeps to its seeds.
+    // Hide the members from a client at the client-only address. It cannot reach their addresses, so it keeps
+    // using its seeds.
     private ClusterView Visible(ClusterView view) => _isExternal ? view with { Members = [], Withheld = [] } : view;
 
     private void OnKeepAlive(KeepAlive alive)
@@ -152,7 +154,8 @@ internal sealed class ClientSession : UntypedActor
         _server.Tell(new SessionAlive(session), Self);
     }
 
-    // Sent without a request, so that a client need not poll for a leader, and knows new members before the old ones leave.
+    // Pushes the new view to the client, so that it need not poll for a leader, and learns of new members
+    // before the old ones leave.
     private void OnViewChanged(ViewChanged changed)
     {
         var isNews = changed.View.Leader is not null
@@ -163,7 +166,8 @@ internal sealed class ClientSession : UntypedActor
         if (isNews) Notify(new KeepAliveReply(_view));
     }
 
-    // Akka.Remote would dial a client that has left. Thousands of such attempts delay heartbeats, and cause the next election.
+    // Notify only a connected client, or Akka.Remote would dial one that has left. Thousands of such dials
+    // delay heartbeats, and cause an election.
     private void Notify(IClientReply notice)
     {
         if (_unsent.IsConnected) _clientRef.Tell(notice);
@@ -221,7 +225,8 @@ internal sealed class ClientSession : UntypedActor
 
         if (_validation.FindInvalid(batch, out var why) is { Count: > 0 } invalid)
         {
-            // A newer leader may know the command. Its own answer counts.
+            // Only the leader refuses permanently, because a leader with a newer release may know the
+            // command.
             var isLeader = _view.Leader == _settings.Server;
             Refuse(commands.Batch, isLeader ? RefusalReason.Malformed : RefusalReason.NotLeader,
                 $"{_settings.Server}'s state machine cannot apply it: {why.TrimEnd('.')}", isLeader ? invalid : []);
@@ -269,7 +274,7 @@ internal sealed class ClientSession : UntypedActor
     {
         if (!_inFlight.TryEnd(answered.Batch, out var request)) return;   // A duplicate answer.
 
-        // A poll may have waited since before the passwords.
+        // Check access again: a long poll may have been waiting since before passwords were turned on.
         if (_port.Refuses(request.From))
         {
             request.From.Tell(Denial(answered.Batch, _port.Refusal), Self);
@@ -277,7 +282,8 @@ internal sealed class ClientSession : UntypedActor
             return;
         }
 
-        // The machine limits the size of an answer. All of it counts until its last part is serialized.
+        // The machine limits the size of an answer. The whole answer counts against the quota until its last
+        // part is serialized.
         var parts = ResultFrames.Split(answered.Results, request.AnswerPartBytes);
         var quorum = answered.Quorum;
         for (var at = 0; at < parts.Count - 1; at++)
@@ -315,8 +321,8 @@ internal sealed class ClientSession : UntypedActor
 
     private bool MayPropose(long batch, bool isUrgent = false)
     {
-        // To a client, "refused" means that this request is certainly not in the log. If the server accepted
-        // a duplicate from the network after refusing the original, that would be false.
+        // Drop duplicates. To a client, "refused" means that the request is certainly not in the log. That
+        // would be false if the server accepted a duplicate from the network after refusing the original.
         if (!_seen.IsNew(batch) || !IsPermitted(batch)) return false;
         if (_inFlight.Count < _settings.BatchesInFlightMax + (isUrgent ? SendCommands.UrgentInFlightMax : 0)) return true;
 
@@ -356,7 +362,8 @@ internal sealed class ClientSession : UntypedActor
         return null;
     }
 
-    // The server's limits on uncommitted entries and unanswered queries are for all clients together.
+    // Limits each host's share, because the server's limits on uncommitted entries and unanswered queries
+    // apply to all clients together.
     private bool HasRoom(long batch, bool isUrgent = false)
     {
         if (_client.Host.Bytes < (_settings.UncommittedBytesMax / 2) + (isUrgent ? _settings.UrgentReserveBytes : 0)) return true;
@@ -386,7 +393,7 @@ internal sealed class ClientSession : UntypedActor
 
     private void Read(SendQueries queries)
     {
-        // The duration of a poll says nothing about the server.
+        // Long polls are not measured, because their duration says nothing about the server.
         var observed = queries.IsLongPoll ? null : _telemetry.OnReceived("queries");
         _inFlight.Begin(queries.Batch, new OpenRequest(Sender, observed, _client.Host, queries.Payload.Length)
         {

@@ -35,8 +35,8 @@ internal sealed class ClientSessions : UntypedActor
     private readonly CommandValidation _validation;
     private readonly ConnectedClients _clients;
 
-    // Polls count here, before they enter the server's mailbox. Those that a busy server has yet to refuse
-    // would otherwise fill the heap.
+    // Long polls are counted here, before they enter the server's mailbox. Otherwise the polls that a busy
+    // server has yet to refuse could fill the heap.
     private readonly ReadQuota _polls;
     private ClusterView _view;
     private long _sessionCount;
@@ -100,8 +100,8 @@ internal sealed class ClientSessions : UntypedActor
         }
     }
 
-    // No frame limits a client in the leader's own actor system. An entry that fits into no frame would never reach a follower,
-    // nor would any entry after it.
+    // Caps the batch size at the frame size, which would not otherwise limit a client in the leader's own
+    // actor system. An entry that exceeds a frame would never reach a follower, nor would any later entry.
     private static RaftNodeSettings WithinFrame(RaftNodeSettings settings, ExtendedActorSystem system) =>
         settings with { BatchBytesMax = Math.Min(settings.BatchBytesMax, FrameSize.BatchBytesOf(system)) };
 
@@ -139,7 +139,7 @@ internal sealed class ClientSessions : UntypedActor
 
         if (_clients.FindReplaceable(address, now) is { } other)
         {
-            // The place is free at once. The actor stops after it has notified its client.
+            // Free the slot at once. The actor stops after it has notified its client.
             _clients.Remove(other.Session, out _);
             other.Session.Tell(Evict.Instance);
             return true;
@@ -172,7 +172,7 @@ internal sealed class ClientSessions : UntypedActor
             Groups = RaftHost.Of(Context.System).Groups.Started,
             EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl,
 
-            // A certificate that is issued for a few days would always be in the status.
+            // Omit certificate notices, or a short-lived certificate would always appear in the status.
             HostProblems = [.. RaftHost.Of(Context.System).ProblemsOf(_settings.Group.Value)
                 .Where(one => one.Code != ProblemCode.Certificate || one.Severity > ProblemSeverity.Notice)
                 .Select(one => one.Text)],
@@ -192,7 +192,8 @@ internal sealed class ClientSessions : UntypedActor
     {
         if (!IsForThisGroup(open.Cluster, open.Group)) return;
 
-        // After a restart, the machine knows of its passwords only once it has caught up.
+        // Check again when the snapshot is ready: after a restart, the machine knows that passwords are on
+        // only once it has caught up.
         var (client, port) = (Sender, new PlainPort(Context.System, _settings.Group));
         if (port.Refuses(client)) OnDenied(new RequestDenied(0, port.Refusal));
         else

@@ -126,7 +126,8 @@ internal sealed class ConnectedClients(RaftNodeSettings settings)
     {
         if (_hosts.TryGetValue(name, out var host)) return host;
 
-        // A host without clients is only kept until its bucket is full, and the number of hosts is limited.
+        // Forget a host without clients once its token bucket for registrations is full again, or earlier if
+        // there are too many hosts.
         if (_hosts.Count >= 2 * settings.ClientsMax) Forget(other => true);
         else if (_hosts.Count % HostsPerSweep == 0) Forget(other => other.IsFull(now));
 

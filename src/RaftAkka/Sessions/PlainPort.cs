@@ -32,7 +32,9 @@ internal sealed class PlainPort(ActorSystem system, GroupName name)
     /// <summary>Whether a client would be denied access if passwords were on.</summary>
     public bool Guards(IActorRef client) => _group.Guard is not null && IsOutside(client);
 
-    /// <summary>Whether a client has come through a port without TLS, from no member's process.</summary>
+    /// <summary>
+    /// Whether a client has connected through a port without TLS, from a process that is not a member.
+    /// </summary>
     /// <remarks>Akka uses the local dead letters as the sender of a remote message that has none.</remarks>
     public bool IsOutside(IActorRef client) => !_hasTls
         && (client.Path.Address is { HasGlobalScope: true } remote

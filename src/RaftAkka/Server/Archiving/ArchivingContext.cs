@@ -23,19 +23,29 @@ internal sealed record ArchivingContext(
     /// <summary>The <see cref="BackupWatch"/>.</summary>
     public IActorRef Watch { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>A history that a restore at this start has seen stay silent; null if there is none.</summary>
+    /// <summary>
+    /// A history in which this start's restore saw no new writes while it watched; null if there is none.
+    /// </summary>
     public BackupHistory? Silent { get; init; }
 
     /// <inheritdoc cref="BackupFolderNote"/>
     public BackupFolderNote? Folder { get; init; }
 
-    /// <summary>Whether a folder on the data's file system counts as failing.</summary>
+    /// <summary>
+    /// Whether a backup folder on the same file system as the data is reported as a failure.
+    /// </summary>
     public bool NeedsOtherDisk { get; init; }
 
-    /// <summary>The time between two pieces. The other half of the loss is for storing one.</summary>
+    /// <summary>
+    /// The time between two uploads of log pieces: half of the permitted data loss. The other half is left
+    /// for the upload itself.
+    /// </summary>
     public TimeSpan PieceInterval => Settings.BackupLossMax / 2;
 
-    /// <summary>Runs a step of a job. No failure of a target or of its library may stop a server.</summary>
+    /// <summary>
+    /// Runs a step of a job, and catches its exceptions: no failure of a target or of its library may stop a
+    /// server.
+    /// </summary>
     /// <returns>Whether the step succeeded.</returns>
     public bool Attempt(BackupJob job, Action step)
     {

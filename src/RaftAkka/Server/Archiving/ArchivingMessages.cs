@@ -8,9 +8,9 @@ namespace RaftAkka.Server.Archiving;
 /// <summary>Asks the server, in any role, for its <see cref="CommitState"/>.</summary>
 internal sealed record AskCommitState : INoSerializationVerificationNeeded;
 
-/// <summary>What backups need to know of their server.</summary>
+/// <summary>The server state that the backup actors need.</summary>
 /// <param name="Leads">The server's term if it leads; otherwise null.</param>
-/// <param name="Founding">The cluster; none if it has no id yet.</param>
+/// <param name="Founding">The cluster's founding id; none if it has no id yet.</param>
 /// <param name="Base">The entry after which the log starts.</param>
 /// <param name="Commit">The last entry that the server knows to be committed.</param>
 internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Base, EntryId Commit)
@@ -19,10 +19,12 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
     /// <summary>The members' addresses in the log.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 
-    /// <summary>Orders the recoveries of a cluster by their time, whatever their volumes.</summary>
+    /// <summary>
+    /// The fencing token offset, which orders a cluster's recoveries by time, whichever volumes they used.
+    /// </summary>
     public TokenOffset Tokens { get; init; }
 
-    /// <summary>Whether the server runs at another address than its log says, and so may be a copy.</summary>
+    /// <summary>Whether the server's address differs from the one in its log, so it may be a clone.</summary>
     public bool IsDisplaced { get; init; }
 
     /// <summary>The last entry that a snapshot can replace if the log fails to read it.</summary>
@@ -40,13 +42,15 @@ internal sealed record CommitState(Term? Leads, FoundingId Founding, EntryId Bas
     /// <summary>The last entry of the log, whether it is committed or not.</summary>
     public EntryId Last { get; init; }
 
-    /// <summary>The server's calendar time while its log ended there.</summary>
+    /// <summary>The server's wall-clock time at a point when <c>Last</c> was its last entry.</summary>
     public DateTimeOffset Clock { get; init; }
 
     public bool KnowsLeader { get; init; }
 }
 
-/// <summary>The server gives up leadership for good. Each is answered with <see cref="Retired"/>.</summary>
+/// <summary>
+/// Tells the server to give up leadership permanently. Always answered with <see cref="Retired"/>.
+/// </summary>
 internal sealed record Retire : INoSerializationVerificationNeeded;
 
 /// <summary>The server commits nothing as a leader after this entry.</summary>
@@ -61,7 +65,9 @@ internal sealed record StepBegun(BackupJob Job) : INoSerializationVerificationNe
 /// <summary>Those calls have returned or failed.</summary>
 internal sealed record StepEnded(BackupJob Job) : INoSerializationVerificationNeeded;
 
-/// <summary>A purge, a stop or a follower's snapshot needs the log in the target soon.</summary>
+/// <summary>
+/// Asks for a prompt upload of the log, because a purge, a stop or a follower's snapshot is waiting for it.
+/// </summary>
 internal sealed record HurryUp : INoSerializationVerificationNeeded;
 
 /// <summary>The <see cref="LogShipper"/> may write a history, as the leader of a term.</summary>
@@ -73,10 +79,13 @@ internal sealed record Shipped(PieceName Piece) : INoSerializationVerificationNe
 /// <summary>The <see cref="LogShipper"/> no longer writes that history.</summary>
 internal sealed record ShippingEnded : INoSerializationVerificationNeeded;
 
-/// <summary>A full backup has its snapshot, and waits for a piece of the log that reaches it.</summary>
+/// <summary>
+/// Asks for a log piece now: a full backup has its snapshot, and waits until the uploaded log reaches the
+/// snapshot's index.
+/// </summary>
 internal sealed record ShipNow : INoSerializationVerificationNeeded;
 
-/// <summary>Another writer has been in the target, so the shipper chooses its history again.</summary>
+/// <summary>Another writer has changed the target, so the shipper must choose its history again.</summary>
 internal sealed record ChooseAgain : INoSerializationVerificationNeeded;
 
 /// <summary>Asks for a verified full backup. Answered with <see cref="FullBackupEnded"/>.</summary>
@@ -85,11 +94,11 @@ internal sealed record TakeFullBackup(HistoryId History) : INoSerializationVerif
 /// <summary>Asks to read a full backup back. Answered with <see cref="FullBackupEnded"/>.</summary>
 internal sealed record VerifyFullBackup(FullBackupName Name) : INoSerializationVerificationNeeded;
 
-/// <summary>The work on a full backup is done, has failed, or was given up.</summary>
+/// <summary>The work on a full backup has succeeded, failed, or been abandoned.</summary>
 /// <param name="Verified">The backup if it is done.</param>
 /// <param name="Failure">Why it has failed; null if it has not.</param>
 internal sealed record FullBackupEnded(FullBackupName? Verified, string? Failure)
     : INoSerializationVerificationNeeded;
 
-/// <summary>One of the <see cref="FullBackupOrders"/> waits.</summary>
+/// <summary>A request in <see cref="FullBackupOrders"/> is waiting.</summary>
 internal sealed record FullBackupOrdered : INoSerializationVerificationNeeded;

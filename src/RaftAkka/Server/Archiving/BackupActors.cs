@@ -40,8 +40,9 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
 
     public LogIndex StoredThrough => Health.StoredThrough;
 
-    // A new leader may first watch the target for more than one loss-max. A leader that has lost its majority
-    // stores its last entries only when it has noticed that.
+    // How long to wait for entries to reach the target. A new leader may first watch the target for longer
+    // than loss-max. A leader that has lost its majority uploads its last entries only after it has noticed
+    // that.
     public TimeSpan WaitMax => (3 * settings.BackupLossMax) + (2 * settings.ElectionTimeoutMax);
 
     public void Hurry()
@@ -55,7 +56,7 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
         var (stage, facts) = _orders.Place(id);
         if (stage != FullBackupStage.Waiting) return new(settings.Server, stage, facts);
 
-        // A full backup needs the log, and begins with a listing.
+        // Fail at once if the log backup or the listing is failing, because a full backup needs both.
         if ((Health.FailureOf(BackupJob.Log) ?? Health.FailureOf(BackupJob.Listing)) is { } failure)
         {
             _orders.Move(stage, FullBackupStage.Failed, failure);
@@ -103,7 +104,8 @@ internal sealed class BackupActors(IActorContext node, RaftNodeSettings settings
     }
 
     /// <summary>
-    /// An actor that waits for the target cannot stop, so this one stops first and ends the call.
+    /// Cancels the calls to the target when the node stops. An actor that is blocked in such a call cannot
+    /// stop, so this idle actor stops first and cancels the call.
     /// </summary>
     private sealed class StopSignal(CancellationTokenSource stopping) : UntypedActor
     {

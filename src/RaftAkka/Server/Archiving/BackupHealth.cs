@@ -20,7 +20,7 @@ internal enum BackupJob
 
 /// <summary>
 /// What one server knows of its cluster's backups. Any thread may read it, so that a status never waits for
-/// the target. Followers list the target, too, and so notice one that only the leader sees.
+/// the target. Followers list the target, too, so they notice if only the leader can see it.
 /// </summary>
 internal sealed class BackupHealth(RaftNodeSettings settings, string location, ITimeProvider clock)
 {
@@ -36,7 +36,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
 
     public TimeSpan Uptime => clock.MonotonicClock - _started;
 
-    /// <summary>What a restore would reach; null if nothing is known to be restorable.</summary>
+    /// <summary>The latest point that can be restored; null if nothing is known to be restorable.</summary>
     public Reach? Reach => _known.Reach;
 
     /// <summary>Whether <c>latest</c> restores all of the log that the target is known to have.</summary>
@@ -46,10 +46,13 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     /// <summary>The last entry that the target is known to have, whether it is restorable or not.</summary>
     public LogIndex StoredThrough => _known.Stored?.Last.Index ?? LogIndex.Zero;
 
-    /// <summary>Why <c>latest</c> has been refused for some time; null if it works, or never has.</summary>
+    /// <summary>
+    /// Why a restore of <c>latest</c> has been refused for some time; null if it is not refused, or if there
+    /// was never anything to restore.
+    /// </summary>
     public string? RefusalOfLatest => _known.Refusal is { IsLasting: true } refusal ? refusal.Text : null;
 
-    /// <summary>The largest step back of a clock that the target shows; null if there is none.</summary>
+    /// <summary>The largest backward clock jump in the target's timestamps; null if there is none.</summary>
     public ClockStep? Step => _known.Step;
 
     /// <inheritdoc cref="TargetSuccession.IsShutOut"/>
@@ -61,14 +64,14 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public bool IsWriter => _known.Shipped is not null || _failures.ContainsKey(BackupJob.Log);
 
     /// <summary>
-    /// Whether the reach may lack pieces that the next listing will show. A new writer has not seen the last
-    /// ones of its predecessor yet.
+    /// Whether <c>Reach</c> may lack log pieces that the next listing will show. A new writer has not yet
+    /// seen its predecessor's last pieces.
     /// </summary>
     public bool MayLackPieces => !_known.HasListedAsWriter && !_failures.ContainsKey(BackupJob.Log);
 
     /// <summary>
-    /// The time since the last write that a restore would reach, or else since the server's start. It is at
-    /// least the time since the reach has advanced, so that no wrong clock hides backups that have stopped.
+    /// The time since the last restorable write, or the uptime if there is none. It is at least the monotonic
+    /// time since <c>Reach</c> last advanced, so that a wrong clock cannot hide stopped backups.
     /// </summary>
     public TimeSpan Age
     {
@@ -78,7 +81,7 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
             var still = clock.MonotonicClock - known.AdvancedAt;
             if (known.Reach is not { } reach) return Uptime;
 
-            // After a step, the piece's time may be too early by that much.
+            // After a backward clock jump, the piece's timestamp may be too early by the size of the jump.
             var byCalendar = clock.Now - reach.Piece.Time - (known.Step?.Size ?? TimeSpan.Zero);
             return byCalendar > still ? byCalendar : still;
         }
@@ -126,7 +129,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
         var step = catalogue.Timeline.LargestStep;
         Change(end, known =>
         {
-            // A listing is not atomic, and a new history needs a moment for its first full backup.
+            // Report a refusal only if it lasts: a listing is not atomic, and a new history needs some time
+            // for its first full backup.
             var since = known.Refusal?.Since ?? now;
             var isLasting = now - since >= settings.BackupLossMax;
             var refusal = problem is null ? null : new Refusal(problem, since, isLasting);
@@ -144,8 +148,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public void OnJudged(bool isShutOut) =>
         Change(stored: null, known => known with { IsShutOut = isShutOut });
 
-    /// <summary>Takes the last restorable piece and its full backup from the leader.</summary>
-    /// <returns>Whether they are of the history that this server has listed as the latest.</returns>
+    /// <summary>Records the last restorable piece and its full backup, as reported by the leader.</summary>
+    /// <returns>False if they do not belong to the latest history in this server's own listing.</returns>
     public bool TryAdvanceTo(PieceName piece, FullBackupName full)
     {
         if (Reach is not { IsLatest: true } listed || listed.Piece.History != piece.History) return false;
@@ -163,7 +167,8 @@ internal sealed class BackupHealth(RaftNodeSettings settings, string location, I
     public void OnShippingEnded() =>
         Change(stored: null, known => known with { Shipped = null, HasListedAsWriter = false });
 
-    // A listing may be older than this server's pieces, which extend it only if they follow it without a gap.
+    // The listing may predate the pieces that this server has uploaded. They extend the restorable range only
+    // if they follow it without a gap.
     private void Change(PieceName? stored, Func<Knowledge, Knowledge> change)
     {
         lock (_changing)

@@ -11,9 +11,9 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>
-/// Lists the backup target regularly, on its own thread, and learns from it what is restorable. While its
-/// server writes there, it also asks for the full backups that are due, and deletes what has expired. It
-/// keeps nothing that a listing does not tell, so the next leader continues the same schedule.
+/// Lists the backup target regularly, on its own thread, to learn what is restorable. While its server is the
+/// target's writer, it also requests the full backups that are due, and deletes expired ones. All of its
+/// state comes from listings, so the next leader continues the same schedule.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An actor releases its fields in PostStop.")]
 internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBackups, FullBackupOrders orders)
@@ -83,7 +83,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         (_hasShipped, _shippedAt) = (true, piece.Time);
     }
 
-    // A server that writes knows what the target has.
+    // The target's writer needs no extra listing, because it knows what the target contains.
     private void OnHurryUp()
     {
         if (_shipping is not null && context.Health.IsLatestRestorable) return;
@@ -115,7 +115,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         if (!_large.DefersListing(now)) return true;
         if (_shipping is not { } shipping) return false;
 
-        // The target may be full, and only a listing prunes it.
+        // After a failure, list now: the target may be full, and pruning only runs after a listing.
         if (context.Health.FailureOf(BackupJob.Log) is not null
             || context.Health.FailureOf(BackupJob.Retention) is not null)
             return true;
@@ -143,7 +143,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         if (_shipping is { } shipping && shipping.Term == state.Leads) Maintain(catalogue, shipping, state);
     }
 
-    // The next full backup ends the problem in the status within seconds, but the earlier times stay lost.
+    // Log the loss: the next full backup clears the problem from the status within seconds, but the earlier
+    // points in time can no longer be restored.
     private void WarnOfLoss(PieceName reached, BackupCatalogue catalogue) => context.Log.Warning(
         LogId.BackupsLost,
         "raft {0}: the backups in {1} were restorable until {2}, but objects are now missing. A new full "
@@ -153,7 +154,7 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
     private void Maintain(BackupCatalogue catalogue, ShippingBegun shipping, CommitState state)
     {
-        // A full target takes no first piece before it is pruned.
+        // Prune even before this leader's first piece, because a full target would not accept that piece.
         var precedesOwn = !_hasShipped && (catalogue.Head?.Id.Number ?? 0) < shipping.History.Number
             && catalogue.Histories.All(one => one.Id.Founding.IsRelatedTo(shipping.History.Founding));
         if (catalogue is { Ambiguity: null, Head: { Contradiction: null, Runs: [.., var run] } head }
@@ -190,7 +191,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
 
         if (!_attempts.MayBegin(Scheduler.MonotonicClock)) return;
 
-        // A leader may have stopped between an upload and its verification. But the object may be unreadable.
+        // Verify an unverified backup: a leader may have stopped between the upload and the verification. Do
+        // not try twice in a row, because the object may be unreadable.
         var check =
             run.FullBackups is [.., var last] && !head.IsVerified(last) ? new VerifyFullBackup(last) : null;
         if (check is not null && !_attempts.WasLast(check)) _attempts.Begin(check);
@@ -198,14 +200,15 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         else ForgetFailures();
     }
 
-    // An earlier leader may have finished its backup, or only the target's answer was lost.
+    // No backup is due despite the failures: an earlier leader may have finished its backup, or only the
+    // target's reply was lost.
     private void ForgetFailures()
     {
         _attempts.ForgetFailures();
         context.Succeed(BackupJob.FullBackup);
     }
 
-    // A backup with a time in the future must not put off the next one.
+    // Ignore backups dated in the future, which would postpone the next one.
     private bool IsFullBackupDue(BackupHistory head, LogRun run, LogIndex needed)
     {
         var now = Scheduler.Now;
@@ -227,7 +230,8 @@ internal sealed class BackupKeeper(ArchivingContext context, IActorRef fullBacku
         ListNow();
     }
 
-    // Backups to the same disk continue, because they can still undo a wrong command.
+    // Only reports a folder on the data's disk. Backups to it continue, because they can still undo a wrong
+    // command.
     private void CheckDisk()
     {
         var (folder, data) = (context.Target.Location, context.Settings.DataDirectory);

@@ -7,7 +7,8 @@ namespace RaftAkka.Server.Archiving;
 /// <summary>Says what is wrong with a cluster's backups, for the status and the health checks.</summary>
 internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings settings, DateTimeOffset now)
 {
-    // A status has only the sentences of its problems, and all releases use these words in them.
+    // Phrases that identify backup problems. A status contains only the problems' text, and all releases use
+    // these phrases.
     private static readonly string[] Phrases =
     [
         " fails, and is retried. ", "A restore of latest from ", "The last restorable moment that ",
@@ -56,7 +57,8 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
         Phrases.Any(phrase => problem.Contains(phrase, StringComparison.Ordinal));
 
     /// <param name="knowsLeader">
-    /// Without a leader there are no writes to lose, and the cluster has a more urgent problem.
+    /// Whether there is a leader. If not, late backups are not reported: there are no writes to lose, and the
+    /// cluster has a more urgent problem.
     /// </param>
     public IEnumerable<Problem> All(bool knowsLeader)
     {
@@ -67,7 +69,8 @@ internal sealed class BackupProblems(BackupHealth health, RaftNodeSettings setti
         if (knowsLeader && (Lag ?? Overdue) is { } late) yield return code.Degraded(late);
         if (FuturePiece is { } future) yield return code.Degraded(future);
 
-        // A step stays until its backups expire. It may be the correction itself, which needs no operator.
+        // Only a notice: a clock jump stays visible until its backups expire, and it may itself be the
+        // clock's correction, which needs no operator.
         if (health.Step is { } step)
             yield return code.Notice($"{step.Facts} A restore to a position, or of latest, needs no clock.");
     }

@@ -9,8 +9,8 @@ using RaftAkka.Targets;
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>
-/// Writes and verifies one full backup in a target. Both take steps of about 1 MiB, between which their
-/// caller can pause or give up. A snapshot file ends with the CRC-32C of all bytes before.
+/// Writes and verifies one full backup in a target. Both operations proceed in steps of about 1 MiB, so the
+/// caller can pause or cancel between steps. A snapshot file ends with the CRC-32C of all preceding bytes.
 /// </summary>
 internal sealed class FullBackupFile(ArchivingContext context, FullBackupName name)
 {

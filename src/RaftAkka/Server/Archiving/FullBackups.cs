@@ -10,9 +10,10 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Archiving;
 
 /// <summary>
-/// Takes and verifies one full backup at a time, on its own thread, so that the log is shipped meanwhile. The
-/// steps: a linearizable read, so that the snapshot is within the history; the snapshot; a piece of the log
-/// that reaches it, so that no full backup is ever ahead of the log; the upload; reading it back.
+/// Takes and verifies one full backup at a time, on its own thread, so that log shipping continues meanwhile.
+/// It first makes a linearizable read, so that the snapshot lies within the history. It then gets the
+/// snapshot, and waits until the shipped log reaches it, so that no full backup is ahead of the log. Finally
+/// it uploads the snapshot, and reads it back.
 /// </summary>
 internal sealed class FullBackups(ArchivingContext context, SnapshotStore store, SnapshotLoan loan)
     : UntypedActor
@@ -73,7 +74,7 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         job.Name = new FullBackupName(
             context.Settings.Group, job.History, snapshot.Last, BackupName.Truncate(Scheduler.Now));
 
-        // The open snapshot takes disk space, so it does not wait for ever.
+        // Limit the wait for the log, because the open snapshot holds disk space.
         job.Timer = Scheduler.TellAfter(context.Health.ListingInterval, Self, new LogOverdue(job));
         _shipper.Tell(new ShipNow());
     }
@@ -83,13 +84,15 @@ internal sealed class FullBackups(ArchivingContext context, SnapshotStore store,
         if (_job is not { Steps: null, Name: { } name } job) return;
         if (piece.Last.Index < name.Last.Index || piece.Time < name.Time) return;
 
-        // With the piece's time, no clock dates a full backup without also showing in the log.
+        // Date the backup with the piece's time, so that any clock error in a full backup's date also shows
+        // in the log.
         job.Name = name with { Time = piece.Time };
         Run(job, UploadAndVerify(job, new FullBackupFile(context, job.Name)));
     }
 
-    // A job without a name waits for the server's answer, which must not reach the next job. An upload is
-    // finished, or a slow target and frequent elections would never leave a full backup.
+    // Cancels only a job that is waiting for the log. A job without a name must still receive the server's
+    // reply, or the next job would get it. An upload continues, or with a slow target and frequent elections
+    // no full backup would ever finish.
     private void OnShippingEnded()
     {
         _shippedTo = null;

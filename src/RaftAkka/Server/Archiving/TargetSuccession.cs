@@ -4,20 +4,20 @@ using RaftAkka.Targets;
 
 namespace RaftAkka.Server.Archiving;
 
-/// <summary>How a target ends.</summary>
+/// <summary>The end of the log that a backup target holds.</summary>
 /// <param name="Head">Its latest history; null if it is empty.</param>
-/// <param name="Piece">That history's last sound piece, if a cluster with this founding id wrote it.</param>
-/// <param name="IsWhole">Whether a log that has the end of that piece may continue after it.</param>
+/// <param name="Piece">That history's last intact piece, if a cluster with this founding id wrote it.</param>
+/// <param name="IsWhole">Whether a log that contains the piece's last entry may continue the history.</param>
 internal sealed record TargetEnd(BackupHistory? Head, LogPiece? Piece, bool IsWhole);
 
 /// <summary>
-/// Decides whether a leader may write to a target. It keeps out other clusters, and copies and rehearsals of
-/// the cluster whose backups are there. A successor descends from that cluster, has a member at one of its
-/// addresses, and finds that it has stopped writing.
+/// Decides whether a leader may write to a target. It keeps out unrelated clusters, and clones and restore
+/// rehearsals of the cluster that owns the backups. To take over a target, a cluster must descend from the
+/// owner, have a member at one of the owner's addresses, and see that the owner has stopped writing.
 /// </summary>
 internal sealed class TargetSuccession(ArchivingContext context)
 {
-    // Deposed leaders may each finish one upload. Only another cluster keeps writing.
+    // Deposed leaders may each finish one late upload. More uploads than this must come from another cluster.
     private const int LateUploadsMax = 2;
     private const string OwnTarget =
         "Nothing was written there. Give this cluster a raft.backup.target of its own";
@@ -25,10 +25,12 @@ internal sealed class TargetSuccession(ArchivingContext context)
     private (HashSet<PieceName> Pieces, TimeSpan Since)? _watched;
     private int _changes;
 
-    // Lasts as long as the watch. A deposed leader lacks entries, too, but its next round ends the watch.
+    // Whether this log lacks the target's last entry. Reset when the watch of the target ends. A deposed
+    // leader also lacks entries, but its next round ends the watch.
     private bool _isForked;
 
-    // Lasts until a restart, or a forgotten rehearsal would take over the target when the original is lost.
+    // A history that another cluster kept writing during the watch. Kept until a restart, or a forgotten
+    // restore rehearsal would take over the target when the original cluster is lost.
     private HistoryId? _rival;
 
     /// <exception cref="UnusableBackupException">The target is another cluster's.</exception>
@@ -51,7 +53,8 @@ internal sealed class TargetSuccession(ArchivingContext context)
                 $"A restored cluster has succeeded this one there, as {catalogue.Group}/{head.Id}. "
                 + $"So this cluster may have outdated data. {OwnTarget}, or move the other's histories out.");
 
-        // A new history follows a piece that stays unreadable during the watch. Only a leader can begin one.
+        // If the last piece stays unreadable during the watch, a leader begins a new history. Other servers
+        // cannot, so they report the failure.
         var end = EndOf(head);
         if (end?.ReadFailure is { } failure && state.Leads is null) throw failure;
 
@@ -72,15 +75,18 @@ internal sealed class TargetSuccession(ArchivingContext context)
         return new TargetEnd(head, own, isWhole);
     }
 
-    /// <summary>Whether the cluster is a rehearsal or a stranger, which may store nothing there.</summary>
+    /// <summary>
+    /// Whether the cluster is a restore rehearsal or is unrelated, so it must not write to the target.
+    /// </summary>
     public bool IsShutOut(BackupCatalogue catalogue, CommitState state) =>
         state.Founding != FoundingId.None && catalogue.Head is { } head && head.Id.Founding != state.Founding
         && (UnrelatedHistory(catalogue, state) is not null
             || EndOf(head)?.Piece.AdmitsSuccessorAt(state.Addresses) == false);
 
     /// <summary>
-    /// Leaves a note for each cluster that the latest has succeeded. Once its histories have expired, its old
-    /// volumes would look like a successor.
+    /// Writes a note to the target for each cluster that the latest cluster has replaced. Otherwise, once a
+    /// replaced cluster's histories have expired, servers started from its old volumes would look like a
+    /// successor.
     /// </summary>
     public static void NoteSucceeded(ArchivingContext context, BackupCatalogue catalogue)
     {
@@ -95,10 +101,11 @@ internal sealed class TargetSuccession(ArchivingContext context)
     public void OnForked() => _isForked = true;
 
     /// <summary>
-    /// Call before a new history, once the last one has ended. Only a recovery excuses a log that has lost
-    /// committed entries. After a compaction, no server can compare its log any more, and the log looks like
-    /// one that the target has missed. So the first server that finds the fork leaves a note in the target,
-    /// which counts until the original continues.
+    /// Call before beginning a new history, once the last one has ended. Refuses a log that has lost
+    /// committed entries, unless a recovery explains the loss. After a compaction, no server can compare its
+    /// log with the target, and a fork looks like entries that the target has missed. So the first server
+    /// that finds the fork writes a note to the target, which applies until the original cluster continues
+    /// the history.
     /// </summary>
     /// <exception cref="UnusableBackupException">The log does not continue the piece.</exception>
     public void RefuseFork(CommitState state, LogPiece last)
@@ -123,11 +130,11 @@ internal sealed class TargetSuccession(ArchivingContext context)
     }
 
     /// <summary>
-    /// Call with each listing until it returns true: whether no piece has come for a while.
+    /// Whether no new piece has arrived for a while. Call with each listing until it returns true.
     /// </summary>
     public bool HasEnded(BackupHistory head, TimeSpan now, TimeSpan silence)
     {
-        // Names, and not their times, because a clock may have been wrong.
+        // Compare the pieces' names instead of their times, because a clock may have been wrong.
         HashSet<PieceName> pieces = [.. head.Objects.OfType<PieceName>()];
         if (context.Silent is { } silent && pieces.IsSubsetOf(silent.Objects.OfType<PieceName>()))
             return true;

@@ -7,7 +7,7 @@ using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Handlers;
 
-/// <summary>Takes orders for backups, and the requests of the actors that write them.</summary>
+/// <summary>Handles clients' requests for full backups, and the requests of the backup actors.</summary>
 internal sealed class BackupHandler(RoleContext context) : IMessageHandler
 {
     private IActorRef Sender => context.Frame.Sender;

@@ -37,9 +37,9 @@ internal sealed class ElectionHandler(RoleContext context) : IMessageHandler
         }
     }
 
-    // These two report term 0, which confirms nothing. A refused server learns of no later term. And a leader
-    // follows nobody: after a forced recovery, it may even lead the same term as the server that the client
-    // reads from.
+    // A refused server and a leader report term 0, which confirms no read. A refused server learns of no
+    // later term. A leader follows nobody: after a forced recovery, it may even lead the same term as the
+    // server that the client reads from.
     private Term WitnessedTerm(Role role) =>
         context.Identity.IsRefused || role.Name == ServerRole.Leader ? Term.Zero : context.Server.State.Term;
 }

@@ -7,7 +7,7 @@ using RaftAkka.Server.Roles;
 
 namespace RaftAkka.Server.Handlers;
 
-/// <summary>Takes the messages that found a cluster, or that say who belongs to it.</summary>
+/// <summary>Handles the messages about bootstrap and cluster membership.</summary>
 internal sealed class MembershipHandler(RoleContext context) : IMessageHandler
 {
     private IActorRef Sender => context.Frame.Sender;
@@ -17,7 +17,7 @@ internal sealed class MembershipHandler(RoleContext context) : IMessageHandler
         switch (message)
         {
             case InitCluster:
-                // Without an answer, the client repeats it.
+                // Ignore the request until the server knows what its directory holds. The client retries.
                 if (context.Applicant.HasBegun) OnInit(role);
                 return true;
             case PeerUnreachable lost:
@@ -47,8 +47,8 @@ internal sealed class MembershipHandler(RoleContext context) : IMessageHandler
         role.OnToldToFound();
     }
 
-    // A follower also starts over: it will no longer accept its leader's messages, so it must refuse the
-    // waiting reads and stop naming that leader to clients.
+    // Even a follower re-enters its role: it will no longer accept its leader's messages, so it must refuse
+    // the waiting reads and stop reporting that leader to clients.
     private void OnRefused(IPeerMessage refusal)
     {
         if (context.Identity.OnRefused(refusal, Sender.Path.Address))

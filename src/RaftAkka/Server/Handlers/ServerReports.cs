@@ -40,7 +40,7 @@ internal static class ServerReports
             IsSpare = server.Settings.IsSpare && context.Members.Current.Find(server.Id)?.Role == MemberRole.Replica,
             Address = server.Settings.OwnAddress ?? "",
 
-            // The status has a field for the failures that the cluster can take.
+            // Omit this problem, because the status reports it in FailuresTolerated.
             Problems = [.. Problems(context, role, backups)
                 .Where(problem => problem.Code != ProblemCode.FailuresLeft).Select(problem => problem.Text)],
         };
@@ -80,7 +80,7 @@ internal static class ServerReports
         };
     }
 
-    /// <summary>All that the server's status and its health checks name.</summary>
+    /// <summary>All problems that the server's status and health checks report.</summary>
     public static Problem[] Problems(RoleContext context, Role role, BackupHealth? backups) =>
     [
         .. StateProblems(context),
@@ -121,7 +121,8 @@ internal static class ServerReports
     {
         var (members, membership) = (context.Members, ProblemCode.Membership);
 
-        // The other problems of a refused server may advise to delete its data.
+        // Report only the contradiction, because a refused server's other problems may advise deleting its
+        // data.
         if (context.Identity.Contradiction.Problem is { } contradiction)
         {
             yield return membership.Degraded(contradiction);

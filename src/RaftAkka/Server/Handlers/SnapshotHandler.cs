@@ -8,7 +8,7 @@ using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Handlers;
 
-/// <summary>Takes requests for snapshots, and the reports of the actors that write and read them.</summary>
+/// <summary>Handles requests for snapshots, and the reports of the actors that write and read them.</summary>
 internal sealed class SnapshotHandler(RoleContext context) : IMessageHandler
 {
     private SnapshotKeeper Snapshots => context.Snapshots;

@@ -42,7 +42,7 @@ internal sealed class StatusHandler(RoleContext context, BackupHealth? backups) 
         }
     }
 
-    // On its way here, the question has collected what only the host and the sessions know.
+    // Adds the facts that the host and the sessions actor have attached to the request on its way here.
     private ServerStatus StatusFor(AskStatus ask, Role role)
     {
         var status = ServerReports.Status(context, role, backups);

@@ -89,16 +89,18 @@ internal sealed class FeatureGate(ServerContext server, Followers followers, Lev
         });
     }
 
-    // An answer is better evidence than silence.
+    // The member with the lowest level. On a tie, prefer one that has reported its level to a silent one.
     private PeerProgress? Lowest() => followers.All.ToArray().Where(follower => !follower.IsBeingRemoved)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
     // Every supported release supports the journal's minimum level, so a silent member only blocks higher
-    // levels. If it turns out to be older, it suspends at the command, and applies it after its upgrade.
+    // levels. If the member turns out to be older, its state machine suspends at the command, and applies it
+    // after an upgrade.
     private byte LevelOf(PeerProgress follower) => follower.Report?.FeatureLevel
         ?? Math.Max(KnownLevelOf(follower), Journal?.FeatureLevelMin ?? 0);
 
-    // A restart of all servers forgets the published level, but the state shows that all members had it.
+    // Also use the state's level: a restart of all servers loses the published level, but the state proves
+    // that all members had reached that level.
     private byte KnownLevelOf(PeerProgress follower) => follower.Report?.FeatureLevel
         ?? Math.Max(server.View.SharedLevel, Journal?.FeatureLevelOfState ?? 0);
 }

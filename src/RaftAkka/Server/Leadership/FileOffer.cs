@@ -5,9 +5,9 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Whether a follower gets a checkpoint as its files. The first chunk is the offer. A follower that runs
-/// another engine, or that found the files damaged, declines by answering as it would for a stream of keys.
-/// It then gets the snapshot as keys for the rest of the term.
+/// Tracks whether a follower gets a checkpoint as raw files. The first chunk serves as the offer. A follower
+/// that runs another engine, or that found the files corrupted, declines by replying as it would to a stream
+/// of keys. It then gets snapshots as key streams for the rest of the term.
 /// </summary>
 internal sealed class FileOffer
 {
@@ -26,15 +26,15 @@ internal sealed class FileOffer
         return true;
     }
 
-    /// <summary>Whether an answer's offset is one in files that the leader no longer sends.</summary>
+    /// <summary>Whether a reply's offset refers to files that the leader is no longer sending.</summary>
     public bool IsLate(SnapshotChunkStored stored) => stored.TakesFiles && stored.Last != _open;
 
     /// <returns>Whether the answer declines the files, so that the transfer has to start over.</returns>
     public bool TryDecline(SnapshotChunkStored stored) => !stored.TakesFiles && TryWithdraw(stored.Last);
 
     /// <summary>
-    /// Call when the leader cannot read a snapshot. If that is due to a table, the pass over the keys finds
-    /// out, and the leader does not keep a follower waiting for it.
+    /// Call when the leader cannot read a snapshot. Falls back to a key stream: if a corrupted table is the
+    /// cause, the scan of the keys detects it, and the follower does not keep waiting for those files.
     /// </summary>
     /// <returns>Whether it was sent as files, so that the transfer has to start over.</returns>
     public bool TryWithdraw(EntryId snapshot)

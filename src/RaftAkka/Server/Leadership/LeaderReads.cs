@@ -13,9 +13,9 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Linearizable reads at the leader (ReadIndex, dissertation §6.4): the leader notes its commit index and
-/// asks the followers whether it still leads, once for all waiting reads. While it holds a lease, it need not
-/// ask. Nor need it ask for the reads of a follower with which it is a majority, or for those of a client
-/// that asks the followers itself.
+/// asks the followers whether it still leads, once for all waiting reads. It skips that round while it holds
+/// a lease, when it forms a majority with the follower that asks, and when the client confirms the read with
+/// followers itself.
 /// </summary>
 internal sealed class LeaderReads(
     ServerContext server, Members members, DiskIdentity identity, WaitingReads reads, LeaderLease lease,
@@ -64,7 +64,7 @@ internal sealed class LeaderReads(
         var follower = ask.Header.Sender;
         if (lease.IsHeld || server.Rules.ConfirmsRequest(members.Current, FactsOf(ask.Header)))
         {
-            // Without a round, the follower needs another message with the commit index.
+            // There is no round to carry the commit index, so send it to the follower separately.
             if (followers.TryFind(follower, out var progress)) replicator.AnnounceCommitToReader(progress);
             Reply(follower, ask.Id, server.State.CommitIndex);
             return;
@@ -103,7 +103,10 @@ internal sealed class LeaderReads(
         if (rounds.HasWaiting && !rounds.IsInFlight) AskWhetherItLeads();
     }
 
-    /// <summary>Call with each heartbeat: repeats a round that was lost or did not go to all, and renews the lease.</summary>
+    /// <summary>
+    /// Call with each heartbeat. Repeats a round that was lost or was not sent to all followers, and renews
+    /// the lease.
+    /// </summary>
     public void RenewRound()
     {
         var isOverdue = !_fastest.IsRace(rounds.Latest) || server.Now - rounds.LatestBegan >= server.Settings.HeartbeatInterval;
@@ -141,9 +144,10 @@ internal sealed class LeaderReads(
         }
     }
 
-    // Deviation: the machine answers during the round instead of after it, and the answer waits for the round. It
-    // reflects the commit index at the read's arrival, and the round shows that no other server led by then.
-    // This is only for the read that ends a pause: the machine would be idle, and one answer at most is held.
+    // Deviation: the machine computes the answer during the round instead of after it, and the answer is held
+    // until the round is confirmed. The answer reflects the commit index at the read's arrival, and the round
+    // shows that no other server led by then. This applies only to the first read after an idle period, when
+    // the machine has nothing else to do, so at most one answer is held.
     private bool MayAnswerEarly(ValidatedQueries queries) =>
         queries is { HasQueries: true, Request.IsLongPoll: false }
         && server.State.HasCommittedInTerm && !rounds.IsInFlight && !rounds.HasWaiting;

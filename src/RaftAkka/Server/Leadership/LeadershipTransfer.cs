@@ -24,8 +24,9 @@ internal sealed class LeadershipTransfer(ServerContext server, Followers followe
     public TimeSpan Timeout => server.Settings.ElectionTimeoutMin + (2 * server.Pace.Allowance);
 
     /// <summary>
-    /// From now on, the followers learn that the whole log is committed before a target campaigns. If they
-    /// stop, too, no next leader tells them, and they could not save what this one has acknowledged.
+    /// Makes later transfers tell the followers that the whole log is committed before the target campaigns.
+    /// If the followers are stopping, too, no new leader would tell them, and they could not save the writes
+    /// that this leader has acknowledged.
     /// </summary>
     public void AnnounceCommitFirst(Action announce) => _announceCommit = announce;
 

@@ -8,16 +8,16 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Decides when a journal may adopt this release's feature level. The first command of that level prevents
-/// a downgrade, and changes the rules for every client. So it waits until all members and all running
-/// clients have this release, and until no member holds the level back.
+/// a downgrade, and changes the rules for every client. So adoption waits until all members and all running
+/// clients have this release, and until no member has <c>hold-feature-level</c> set.
 /// </summary>
 internal sealed class LevelAdoption(ServerContext server, Followers followers, Applier applier)
 {
     private readonly TimeSpan _ledSince = server.Now;
 
     // Whether the journal was empty when this leader was elected. If so, the leader has heard from every
-    // writer, so it waits for no silent member or client. Null while the state lags. A log's first entry is
-    // never a command.
+    // writer, so it does not wait for silent members or clients. Null while the state lags. A log with only
+    // one entry counts as empty, because the first entry is never a command.
     private bool? _wasEmpty = server.State.Log.Last.Index.Value <= 1 ? true : null;
 
     /// <summary>Whether the state lacks entries of earlier terms, which may adopt the level.</summary>
@@ -35,7 +35,10 @@ internal sealed class LevelAdoption(ServerContext server, Followers followers, A
             _wasEmpty = !journal.IsWritten;
     }
 
-    /// <summary>What the leader's status says of its level; null if the machine is no journal.</summary>
+    /// <summary>
+    /// The feature level information for the leader's status; null if the machine is not a journal, or its
+    /// state lags.
+    /// </summary>
     /// <param name="oldClient">As <see cref="AskStatus.OldClient"/>.</param>
     public LevelStatus? StatusWith(string? oldClient)
     {

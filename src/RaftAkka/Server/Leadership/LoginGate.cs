@@ -8,9 +8,9 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// A session asks the machine whether its data needs a password. But a new leader, as after a restart, may
-/// not have applied the entry that turns passwords on. Until it has applied all entries of earlier terms, the
-/// clients that a password would keep out must try again.
+/// Holds back unauthenticated commands at a new leader. A session asks the machine whether a password is
+/// required, but a new leader, as after a restart, may not yet have applied the entry that turns passwords
+/// on. Until it has applied all entries of earlier terms, clients that a password would keep out must retry.
 /// </summary>
 internal sealed class LoginGate(ServerContext server, Applier applier)
 {
@@ -26,7 +26,7 @@ internal sealed class LoginGate(ServerContext server, Applier applier)
         return false;
     }
 
-    // Check again, because the machine may have applied that entry since the session asked.
+    // Check again, because the machine may have turned passwords on since the session asked.
     private bool IsKnownToBeOpen() =>
         ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term)
         && server.Parts.Features?.Value.Guard is not { RequiresLogin: true };

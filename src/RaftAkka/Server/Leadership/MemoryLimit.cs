@@ -8,16 +8,16 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Writes the capacity of the smallest voter to the log, as the state's memory limit. So all servers refuse
-/// the same commands, whatever their heaps.
+/// Writes the smallest memory capacity among the voters to the log, as the state's memory limit. So all
+/// servers refuse the same commands, whatever their heap sizes.
 /// </summary>
 internal sealed class MemoryLimit(
     ServerContext server, Members members, Followers followers, Applier applier, ProposalQueue proposals)
 {
-    // A state that is far below the limit needs no entry.
+    // The first limit is written only when the state reaches this fraction (1/n) of it.
     private const int NeededFromOneIn = 4;
 
-    // Stands for the members that do not answer this leader.
+    // The smallest capacity known before this leadership. It is assumed for members that do not answer.
     private readonly long? _inherited = server.Capacity.Smallest > 0 ? server.Capacity.Smallest : null;
     private long? _proposed;
 
@@ -36,13 +36,13 @@ internal sealed class MemoryLimit(
         var isNeeded = logged > 0 || usage.Memory + usage.HistoryBytes >= limit / NeededFromOneIn;
         if (limit == 0 || limit == logged || !isNeeded || usage.BytesMax is not null) return;
 
-        // Also when the leader is busy, because that is when the state grows fastest.
+        // Propose it even if the leader is busy, because that is when the state grows fastest.
         _proposed = limit;
         var command = new LeaderCommand(LeaderCommandKind.LimitMemory, limit);
         proposals.Add(new Proposal(ActorRefs.Nobody, Batch: 0, EntryKind.LeaderCommand, command.Encode()));
     }
 
-    // 0 for no limit; null while a member may be about to tell.
+    // The smallest capacity of a voter: 0 for no limit; null while a member may still report its capacity.
     private long? Smallest(long logged)
     {
         var smallest = server.Capacity.Own;

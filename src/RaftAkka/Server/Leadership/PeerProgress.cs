@@ -13,7 +13,8 @@ internal enum PeerMode
     Probing,
 
     /// <summary>
-    /// The leader sends the entries after that one, up to a window ahead of the follower's answers.
+    /// The logs agree up to a known entry. The leader sends the later entries, up to a window ahead of the
+    /// follower's replies.
     /// </summary>
     Pipelining,
 
@@ -59,7 +60,9 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     public PeerMode Mode { get; private set; } = PeerMode.Probing;
 
-    /// <summary>Whether only heartbeats probe, because the entry at <see cref="Next"/> is too large for that.</summary>
+    /// <summary>
+    /// Whether probes are empty heartbeats, because the entry at <see cref="Next"/> is too large for a probe.
+    /// </summary>
     public bool ProbesWithoutEntries { get; set; }
 
     /// <summary>The unacknowledged entries, and the commit index that was sent.</summary>
@@ -88,8 +91,9 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     public bool IsBeingRemoved { get; set; }
 
     /// <summary>
-    /// The entry after which the follower needs the log: the last one that it has, or that its snapshot
-    /// includes. Null if the follower is silent, or gets the newest snapshot.
+    /// The index after which the follower still needs the log: its last matching entry, or the last entry of
+    /// the snapshot that it is receiving. Null if the follower is silent, or if its transfer is stuck, so
+    /// that it will get the newest snapshot.
     /// </summary>
     public LogIndex? NeedsLogAfter(TimeSpan now, TimeSpan timeout)
     {
@@ -120,7 +124,10 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     public void OnHeard(TimeSpan now) => _contact.OnAnswer(now);
 
-    /// <summary>Call while the connection to the follower is busy. A snapshot's next chunk may be among its bytes.</summary>
+    /// <summary>
+    /// Call while the connection to the follower is busy. The bytes in transit may include a snapshot's next
+    /// chunk.
+    /// </summary>
     public void OnReceiving(TimeSpan now)
     {
         if (_contact.OnBusy(now)) Install?.OnReceiving(now);
@@ -169,8 +176,8 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     }
 
     /// <summary>
-    /// Call when the follower rejects an entry that it had acknowledged. It may be a late answer; answers to
-    /// later rounds decide.
+    /// Call when the follower rejects an entry that it had acknowledged. The rejection may just be delayed,
+    /// so the replies to later rounds decide whether the follower has lost entries.
     /// </summary>
     public void StartDoubting(ReadRound round) => Doubt = new RollbackDoubt(round, Match);
 

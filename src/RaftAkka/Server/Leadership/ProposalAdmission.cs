@@ -8,18 +8,19 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Decides whether and when a client's proposal joins the <see cref="ProposalQueue"/>. While there is a
-/// <see cref="WriteRate.Limit"/>, commands wait here. Urgent ones and sessions do not, and the leader's own
-/// entries never pass through here.
+/// <see cref="WriteRate.Limit"/>, commands wait here. Urgent commands and session entries do not wait, and
+/// the leader's own entries never pass through here.
 /// </summary>
 internal sealed class ProposalAdmission(
     ServerContext server, FeatureGate features, LoginGate logins, DiskGate disks, ProposalQueue proposals,
     WriteRate rate)
 {
-    // Small batches have a queue of their own, because one large batch can use up the rate of many seconds.
-    // A client that needs an order sends one batch at a time.
+    // Small batches have their own queue, because one large batch can use up many seconds of the rate. They
+    // may overtake large ones, but a client that needs ordering sends one batch at a time.
     private const int SmallBytesMax = 4 * 1024;
 
-    // Waiting bytes count towards the limit of their client's host, from which on its reads are refused.
+    // Keeps the queues short: waiting bytes count towards the limit for their client's host, and above that
+    // limit the host's reads are refused.
     private const int WaitingShareDivisor = 16;
 
     private readonly RateQueue<Waiting> _small = new();
@@ -56,7 +57,7 @@ internal sealed class ProposalAdmission(
         AdmitDue(_large);
     }
 
-    /// <summary>Call when the leadership ends. Waiting proposals are in no log.</summary>
+    /// <summary>Call when the leadership ends. The waiting proposals are definitely not in any log.</summary>
     public void RefuseAll()
     {
         foreach (var (propose, sender) in _small.Take(null, server.Now).Concat(_large.Take(null, server.Now)))

@@ -102,15 +102,16 @@ internal sealed class Replicator(
             if (follower.Report is { WantsCommits: true }) AnnounceCommit(follower);
     }
 
-    // Usually the commit index travels with the next entries, heartbeat or read round. When single commands
-    // arrive one by one, a separate message per commit would be a fifth of all messages, without a benefit
-    // for the clients. Followers do not answer this announcement, so it does not postpone the next heartbeat.
+    // Usually the commit index travels with the next entries, heartbeat or read round. If commands arrive one
+    // at a time, a separate message per commit would be a fifth of all messages, with no benefit for clients.
+    // Followers do not answer this announcement, so it does not postpone the next heartbeat.
     public void AnnounceCommit(PeerProgress follower) => AnnounceCommit(
         follower, has: follower.Report is { WantsCommits: true } ? follower.Next.Previous : follower.Match);
 
     /// <summary>
-    /// Call when a follower gets a read index without a round. Its reads also wait for the entries that it
-    /// has not acknowledged yet, and its acknowledgement would cause no announcement.
+    /// Call when a follower gets a read index without a round. Announces the commit index even for entries
+    /// that the follower has not acknowledged yet: its reads wait for them, and its acknowledgement would
+    /// trigger no announcement.
     /// </summary>
     public void AnnounceCommitToReader(PeerProgress follower) =>
         AnnounceCommit(follower, has: follower.Next.Previous);
@@ -131,7 +132,8 @@ internal sealed class Replicator(
     // Sends entries that start at the follower's next index, or none for a heartbeat.
     private void Send(PeerProgress follower, LogSlice entries)
     {
-        // A probe's entries are often sent twice, and a large one may need a minute each time.
+        // Probe without large entries: a probe's entries are often sent twice, and a large entry may take a
+        // minute each time.
         if (follower.Mode == PeerMode.Probing && entries.RecordBytes > ProbeBytesMax)
             (entries, follower.ProbesWithoutEntries) = (LogSlice.Empty, true);
 

@@ -7,15 +7,15 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Decides when a leader transfers leadership on its own: to a voter with a working disk or state machine if its
-/// own fails, to one without a backlog if its own is severe, to a ready one while it replays its log, and to
-/// a voter with a higher priority.
+/// Decides when a leader transfers leadership on its own. It does so if its disk or state machine fails, if
+/// its storage has a severe backlog, or if it is still replaying its log, provided that another voter does
+/// not have that problem. It also transfers to a voter with a higher priority.
 /// </summary>
 internal sealed class TransferPolicy(
     ServerContext server, Members members, Followers followers, DiskMonitor disk, Applier applier,
     VoterReadiness readiness, LeadershipTransfer transfer)
 {
-    // The pause between two attempts, because failing transfers to a member with a higher priority would
+    // The pause, in election timeouts, between two transfers for priority. Repeated failed transfers would
     // block commands.
     private const int TimeoutsBetweenPreferences = 20;
     private const int PauseDoublingsMax = 5;
@@ -23,7 +23,7 @@ internal sealed class TransferPolicy(
     private readonly TransferBackoff _backoff = new(server.Settings.ElectionTimeoutMax);
     private readonly TimeSpan _electedAt = server.Now;
     private readonly LogIndex _lastAtElection = server.State.Log.Last.Index;
-    // For each voter with a higher priority that is heard, the commit index when it became one.
+    // For each responsive voter with a higher priority, the commit index when it first qualified.
     private readonly Dictionary<ServerId, LogIndex> _preferredSince = [];
     private TimeSpan? _lastPreference;
     private TimeSpan? _outrunSince;
@@ -37,11 +37,13 @@ internal sealed class TransferPolicy(
     /// <returns>Whether this server continues to lead; otherwise it must step down.</returns>
     public bool Check()
     {
-        // A slow disk is no reason: entries commit without it, and the next leader's may be as slow.
+        // A merely slow disk causes no transfer: entries commit without it, and the next leader's disk may be
+        // as slow.
         if (disk.State == DiskState.Full || disk.Hangs)
             return TryTransfer(Stores, disk.State == DiskState.Full ? "disk is full" : "disk hangs") || !BlocksFollowers();
 
-        // Reads wait behind the stalled write. If commits depend on them, the leader cannot wait for a hang.
+        // Log reads for followers queue behind the stalled write. If commits depend on those reads, transfer
+        // now, without waiting until the disk counts as hanging.
         if (disk.IsOverdue && CommitsWaitForReads() && TryTransfer(Stores, "stalled disk blocks replication"))
             return true;
 
@@ -49,7 +51,9 @@ internal sealed class TransferPolicy(
         {
             var needed = _appliedBySuccessor ??= applier.DispatchedIndex;
 
-            // Without a successor, nobody could answer clients earlier.
+            // If no follower can take over, stay leader: stepping down would not get clients an answer
+            // sooner. The exception is a membership change that waits for a snapshot that this leader cannot
+            // send.
             return TryTransfer(follower => follower.Applied >= needed, "state machine does not apply entries") || !WithholdsSnapshot();
         }
 
@@ -73,8 +77,10 @@ internal sealed class TransferPolicy(
         return true;
     }
 
-    /// <summary>Call when the server stops or was removed. It cannot wait for a replay.</summary>
-    /// <returns>False if no voter is heard.</returns>
+    /// <summary>
+    /// Call when the server stops or was removed. Transfers without waiting for the target to replay its log.
+    /// </summary>
+    /// <returns>False if no voter is responding.</returns>
     public bool TryTransferAtOnce()
     {
         if (readiness.BestSuccessor() is not { } target) return false;
@@ -83,8 +89,9 @@ internal sealed class TransferPolicy(
         return true;
     }
 
-    // An election compares only the logs, so a restarted server can win it long before it can answer. After a
-    // restart of all servers, some voter always ends its replay a little earlier, which is worth no transfer.
+    // Whether another voter has finished its replay well before this leader. An election compares only the
+    // logs, so a restarted server can win long before it can answer. After a restart of all servers, some
+    // voter always finishes a little earlier, so a short lead does not count.
     private bool IsOutrunInReplay()
     {
         var isOutrun = applier.AppliedIndex < _lastAtElection
@@ -93,7 +100,8 @@ internal sealed class TransferPolicy(
         return server.Now - _outrunSince >= readiness.AnswerTimeout;
     }
 
-    // CanTakeOver trusts a release that does not report what it has applied. Such a voter may replay, too.
+    // Also check Applied here, because CanTakeOver trusts a release that does not report its applied index,
+    // and such a voter may still be replaying, too.
     private bool HasReplayed(PeerProgress follower) => follower.Applied >= _lastAtElection
         && follower.Backlog == 0 && readiness.CanTakeOver(follower.Peer, _lastAtElection);
 
@@ -109,7 +117,8 @@ internal sealed class TransferPolicy(
         return true;
     }
 
-    // The followers are a majority without this server, but only with those that wait for its disk.
+    // True if the followers form a majority without this server, but only by counting those that wait for
+    // entries to be read from its disk.
     private bool CommitsWaitForReads()
     {
         return server.State.CommitIndex < server.State.Log.Last.Index
@@ -155,8 +164,9 @@ internal sealed class TransferPolicy(
         return true;
     }
 
-    // The voter has stored entries that this server's disk has not, which proves that its disk works. If all disks are full,
-    // there is no such voter, and the term does not keep increasing.
+    // Whether a voter has stored entries that this server's disk has not, or the whole log, which proves that
+    // the voter's disk works. If all disks are full, no voter qualifies, so the term does not keep
+    // increasing.
     private bool Stores(PeerProgress follower) =>
         follower.Match >= server.State.CommitIndex
         && (follower.Match > server.State.Ledger.Durable || follower.Match >= server.State.Log.Last.Index);

@@ -8,24 +8,26 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Says whether a leader can count on a server, and whether that server can take over. A server counts once
-/// it has stored what was committed when the question arose. It can take over once it has applied that.
+/// Decides whether a leader can count on a server for commits, and whether that server can take over. Both
+/// are measured against a commit index that the caller has noted: a server counts once it has stored the
+/// entries up to that index, and can take over once it has applied them.
 /// </summary>
 /// <remarks>
-/// Under load, a follower's reports always trail the commit index. So a caller notes the commit index when
-/// its question arises, and asks again with that same index.
+/// Under load, a follower's reports always trail the current commit index. So a caller notes the commit index
+/// when it first asks, and passes that same index each time it asks again.
 /// </remarks>
 internal sealed class VoterReadiness(
     ServerContext server, Members members, Followers followers, Applier applier, Func<Fitness> own)
 {
-    // The leader samples its own applied index once per answer timeout. While a follower replays a long log,
-    // much more may commit. So it must also reach the previous sample, for which it has had enough time.
+    // The leader samples its own applied index once per answer timeout. Many more entries may commit while a
+    // follower replays a long log. So a successor must also have applied the previous sample, which it has
+    // had enough time to reach.
     private (LogIndex Applied, TimeSpan At) _sample = (applier.AppliedIndex, server.Now);
     private LogIndex _previousSample = applier.AppliedIndex;
 
     public LagMonitor Lags { get; } = new(server, followers);
 
-    /// <summary>The time in which a working follower stores an entry and says so.</summary>
+    /// <summary>The time within which a healthy follower stores and acknowledges an entry.</summary>
     public TimeSpan AnswerTimeout => server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
 
     /// <summary>Call with each heartbeat.</summary>
@@ -42,7 +44,10 @@ internal sealed class VoterReadiness(
     public bool Answers(ServerId id) => followers.TryFind(id, out var follower)
         && follower.HasAnswered && server.Now - follower.LastHeard < AnswerTimeout;
 
-    /// <summary>Whether a member answers, and is not known to store nothing. It may count soon.</summary>
+    /// <summary>
+    /// Whether a member responds, and has not reported that it cannot store entries. It may soon count for
+    /// commits.
+    /// </summary>
     public bool MayCount(ServerId id) => id == server.Id
         || (followers.TryFind(id, out var follower) && follower.HasAnswered && !IsAway(follower)
             && follower.Report?.Fitness != Fitness.StoresNothing);
@@ -87,8 +92,9 @@ internal sealed class VoterReadiness(
 
     private static bool ReportsNoFault(PeerProgress follower) => follower.Report?.Fitness == Fitness.Full;
 
-    // The worst comes first. A follower with a fault may refuse to campaign, one that replays keeps all
-    // clients waiting, and a leader's backlog slows all writes. Under load, any follower may trail a little.
+    // A sort key for successors, with the most serious drawback first. A follower with a fault may refuse to
+    // campaign, one that is replaying keeps all clients waiting, and a leader's backlog slows all writes.
+    // Trailing comes last, because under load any follower may trail a little.
     private (bool HasFault, long ToReplay, int Backlog, long Rank, bool Trails) DrawbacksOf(
         PeerProgress follower) => (
         HasFault: !ReportsNoFault(follower),
@@ -97,7 +103,7 @@ internal sealed class VoterReadiness(
         Rank: -(long)(members.Current.Find(follower.Peer)?.Priority ?? 0),
         Trails: follower.Applied < server.State.CommitIndex);
 
-    // The leader gets no acknowledgements from it that count, whatever it has reported.
+    // Whether the follower's acknowledgements are missing or cannot be trusted, whatever it has reported.
     private bool IsAway(PeerProgress follower) =>
         server.Now - follower.LastHeard >= AnswerTimeout
         || follower.Doubt is not null || members.Current.Find(follower.Peer)?.Disk == DiskId.RolledBack

@@ -9,15 +9,16 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Server.Membership;
 
 /// <summary>
-/// Keeps a server from running on the data of another kind of state machine. A leader records the kind that
-/// all voters report. Every message's header has that record, and each server stores it when it first hears
-/// of it. A server that the record refuses throws, which stops its node.
+/// Keeps a server from running on the data of another kind of state machine. A leader records the kind once
+/// all voters report the same one. Every message header carries the recorded kind, and each server stores it
+/// when it first sees it. A server whose machine conflicts with the recorded kind throws, which stops its
+/// node.
 /// </summary>
 /// <remarks>
-/// The record is no log entry: that would shift the indexes that applications see, and a server must know
-/// it before it has a log. No consensus is needed, because a record needs all voters. A server's own record
-/// outranks those of its peers. So one wrong file cannot stop a cluster, and an operator can change the
-/// record on one server after the other.
+/// The record is not a log entry: an entry would shift the indexes that applications see, and a server must
+/// know the kind before it has a log. No consensus is needed, because all voters must agree first. A server's
+/// own record overrides its peers' records. So one wrong file cannot stop a cluster, and an operator can
+/// change the record one server at a time.
 /// </remarks>
 internal sealed class KindGuard(ServerContext server, Members members)
 {
@@ -41,7 +42,9 @@ internal sealed class KindGuard(ServerContext server, Members members)
         }
     }
 
-    /// <summary>Why the data may be that of another kind of machine; null if nothing says so.</summary>
+    /// <summary>
+    /// Why the data may belong to another kind of machine; null if there is no sign of that.
+    /// </summary>
     public string? OwnProblem =>
         Recorded.DiffersFrom(Own) ? KindTexts.MayWrap(server.Settings, Own, Recorded)
         : !Recorded.IsKnown && _ofSnapshot.DiffersFrom(Own) ? KindTexts.SnapshotDiffers(Own, _ofSnapshot)
@@ -59,7 +62,9 @@ internal sealed class KindGuard(ServerContext server, Members members)
     private bool Leads => server.View.Current.Leader == server.Id;
 
     /// <summary>Call when the state machine exists, and before the server does anything else.</summary>
-    /// <param name="found">What is beside the log; null if the log is damaged, and all stays closed.</param>
+    /// <param name="found">
+    /// The snapshots and the recorded kind on disk; null if the log is corrupted, so they were not opened.
+    /// </param>
     public void Begin(SnapshotsOpened? found)
     {
         server.Kinds = new KindReport(
@@ -112,8 +117,8 @@ internal sealed class KindGuard(ServerContext server, Members members)
     {
         if (Recorded.IsKnown || !Own.IsKnown || !Leads) return;
 
-        // The wrong program may be the first to open data without a record. It leaves none if another kind
-        // has written the snapshot, or if it fails on the old entries or skips them.
+        // The wrong program may be the first to open data that has no recorded kind. So record nothing if
+        // another kind has written the snapshot, or if the machine fails on the old entries or skips them.
         if (_ofSnapshot.DiffersFrom(Own) || _hasSkippedCommand) return;
         if (!ReadRule.KnowsCommitted(server.State.Log.Terms, _applied, server.State.Term)) return;
 
@@ -127,11 +132,12 @@ internal sealed class KindGuard(ServerContext server, Members members)
         Warn(OwnProblem);
     }
 
-    // Since an earlier term, the peer may have restarted with another program.
+    // Ignore a report from an earlier term, because the peer may have restarted with another program since.
     private KindReport ReportOf(ServerId peer) =>
         _heard.TryGetValue(peer, out var header) && header.Term == server.State.Term ? header.Kinds : default;
 
-    // Of two servers with the same record, the one that differs from it reports that itself.
+    // If both servers have the same recorded kind, report nothing here: the server that differs from the
+    // record reports that itself.
     private string? ProblemOf(ServerId peer, KindReport report) =>
         report.Own.DiffersFrom(Own) && !(Recorded.IsKnown && report.Recorded == Recorded)
             ? KindTexts.PeerDiffers(Own, peer, report.Own)

@@ -7,8 +7,9 @@ using RaftAkka.Protocol.Sessions;
 namespace RaftAkka.Server.Messages;
 
 /// <summary>
-/// A <c>ClientSession</c> passes on an <see cref="AskTerm"/>. It cannot answer from its own view, which may lag
-/// behind a vote. It gets exactly one <see cref="TermTold"/> while the node is alive.
+/// A <c>ClientSession</c> forwards an <see cref="AskTerm"/> to the server, because the session's own view of
+/// the term may lag behind a vote. The session gets exactly one <see cref="TermTold"/> while the node is
+/// alive.
 /// </summary>
 internal sealed record ClientAsksTerm(long Batch) : INoSerializationVerificationNeeded;
 

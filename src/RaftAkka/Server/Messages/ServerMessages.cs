@@ -22,7 +22,9 @@ internal sealed record Propose(long Batch, EntryKind Kind, ReadOnlyMemory<byte> 
     /// <summary>The request's activity if it is traced; otherwise null.</summary>
     public Activity? Trace { get; init; }
 
-    /// <summary>Whether the entry may use the reserve of a busy leader.</summary>
+    /// <summary>
+    /// Whether the entry may use the capacity that a busy leader reserves for urgent commands.
+    /// </summary>
     public bool IsUrgent { get; init; }
 
     /// <summary>Whether it may enter the log only while the machine's data needs no password.</summary>
@@ -50,20 +52,20 @@ internal sealed class PrepareToStop : INoSerializationVerificationNeeded
 }
 
 /// <summary>
-/// The node is about to stop, and has no more use for its server. Answered with <see cref="ReadyToStop"/>
-/// when the backup target has the writes that the server has acknowledged, or after a time limit.
+/// The node is about to stop, and no longer needs its server. Answered with <see cref="ReadyToStop"/> when
+/// the backup target has the writes that the server has acknowledged, or after a time limit.
 /// </summary>
 internal sealed record FinishBackups : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>
-/// The node is about to stop. Answered with <see cref="ReadyToStop"/> when a snapshot has the state of the
-/// application's machine, or after a time limit. The server of such a machine takes no more writes.
+/// The node is about to stop. Answered with <see cref="ReadyToStop"/> when the application's state machine is
+/// saved in a snapshot, or after a time limit. A server with such a machine accepts no more writes.
 /// </summary>
 /// <param name="IsDirectoryAway">As in <c>FilesFinished</c>.</param>
 internal sealed record SaveState(bool IsDirectoryAway = false)
     : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
-/// <summary>That step before the stop has ended, whether it has succeeded or not.</summary>
+/// <summary>The requested step of the shutdown has ended, successfully or not.</summary>
 internal sealed class ReadyToStop : INoSerializationVerificationNeeded
 {
     public static readonly ReadyToStop Instance = new();
@@ -75,13 +77,15 @@ internal sealed record AskProblems : INoSerializationVerificationNeeded;
 /// <summary>A health check asks for the server's <see cref="HealingStep"/>.</summary>
 internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
 
-/// <summary>A leader service asks for the token of an entry. Answered with the number.</summary>
+/// <summary>
+/// A leader service asks for the fencing token of an entry. Answered with the token's number.
+/// </summary>
 internal sealed record AskToken(LogIndex Index) : INoSerializationVerificationNeeded;
 
 /// <summary>A check of backups asks for the <see cref="ReplayProgress"/>.</summary>
 internal sealed record AskReplayProgress : INoSerializationVerificationNeeded;
 
-/// <summary>The last applied entry, and why the machine applies no more; null if it does.</summary>
+/// <summary>The last applied entry, and why the machine is suspended; null if it is not.</summary>
 internal sealed record ReplayProgress(LogIndex Applied, string? Suspension) : INoSerializationVerificationNeeded;
 
 /// <summary>The server has recovered its log and takes part in its group.</summary>

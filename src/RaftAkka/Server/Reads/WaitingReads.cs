@@ -30,7 +30,10 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private TimeSpan? _behindSince;
     private bool _isCatchingUp;
 
-    /// <summary>Whether polls or an endpoint's calls wait for this server's state.</summary>
+    /// <summary>
+    /// Whether long polls or an endpoint's calls read this server's state, so it wants each commit announced
+    /// at once.
+    /// </summary>
     public bool WantsCommits =>
         server.Now - _lastPoll < 2 * ILongPolling.TimeMax || server.Parts.Start.HasEndpoint?.Invoke() == true;
 
@@ -38,8 +41,8 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     public bool WaitsForEntries => _ahead.Count > 0;
 
     /// <summary>
-    /// Call when a follower has handled a message of its leader. If it stays behind, it gives up its polls, so
-    /// that their clients get the changes from another server.
+    /// Call when a follower has handled a message from its leader. If the follower stays behind, it ends its
+    /// long polls, so that their clients get the changes from another server.
     /// </summary>
     public void OnLeaderCommit(LogIndex committed)
     {
@@ -67,7 +70,8 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         {
             _lastPoll = server.Now;
 
-            // The sessions have an equal quota, but they forget the polls of a client that has left.
+            // Check the quota here, too. The sessions have an equal quota, but they stop counting the polls
+            // of a client that has left.
             if (_polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
 
             server.Refuse(from, read.Batch, RefusalReason.Busy, _polls.Refusal);
@@ -108,7 +112,10 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         _ahead.Enqueue((reads, server.Now), index.Value);
     }
 
-    /// <summary>The same for a read that is not confirmed yet. Pass the result to <see cref="Release"/>, or refuse it.</summary>
+    /// <summary>
+    /// Like <c>Answer</c>, but holds the answer because the read is not confirmed yet. Pass the result to
+    /// <see cref="Release"/>, or refuse it.
+    /// </summary>
     public HeldAnswer AnswerAndHold(LogIndex index, QueuedRead read)
     {
         var held = new HeldAnswer(read.From, read.Batch);
@@ -119,7 +126,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// <summary>Call when the read of a held answer is confirmed.</summary>
     public void Release(HeldAnswer held)
     {
-        // The answer may come from a state that has turned out to be wrong since.
+        // Refuse if the machine is suspended by now, because the answer may come from a wrong state.
         if (server.MachineHealth.Suspension is null) held.OnConfirmed();
         else Refuse(held);
     }
@@ -186,11 +193,13 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         server.Refuse(reader, batch, suspension is null ? RefusalReason.NotLeader : RefusalReason.Busy, suspension ?? "");
     }
 
-    // The machine has got neither a snapshot nor an entry, so all data would look deleted.
+    // Whether a stale read would see a machine that has no snapshot or entry yet, where all data would look
+    // deleted.
     private bool MeetsUnloadedState(SendQueries read) => _dispatched == LogIndex.Zero
         && read is { Consistency: ReadConsistency.Stale, AcceptsUnloadedState: false };
 
-    // A read does not wait here if another server can answer it. An impaired leader hands over by itself.
+    // Why a read is refused here, so that another server can answer it. An impaired leader keeps its reads,
+    // because it transfers leadership by itself.
     private string? ObstacleTo(SendQueries read)
     {
         if (server.MachineHealth.Suspension is { } suspension) return suspension;

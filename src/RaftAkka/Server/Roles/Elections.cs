@@ -27,7 +27,8 @@ internal sealed class Elections(
     public bool IsSyncing => !server.State.Ledger.IsDurable(server.State.HardStateWrite);
 
     // The checksum of the backup from which this server was restored, while it awaits bootstrap; otherwise 0.
-    // Restores of two times may begin with the same backup, so the last restored entry counts, too.
+    // Restores to different points in time may start from the same backup, so the last restored entry is
+    // mixed in.
     private uint RestoredFrom => members.AwaitsBootstrap && snapshots.Newest is { } snapshot
         ? snapshot.Checksum ^ unchecked((uint)(server.State.Restored?.Last.Index.Value ?? 0))
             ^ ((uint)(server.State.Restored?.Appended ?? 0) << 24)
@@ -71,7 +72,8 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted the pre-vote.</returns>
     public bool OnRequestPreVote(RequestPreVote request, bool refusesElections)
     {
-        // While this server syncs its term or vote, the running election waits for it, and has not failed.
+        // Refuse while this server syncs its term or vote: the running election is waiting for that sync, and
+        // has not failed.
         var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom, request.LastLog)
             && !refusesElections && !lease.IsGranted && !disk.IsImpaired && !IsSyncing
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
@@ -84,10 +86,11 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted its vote.</returns>
     public bool OnRequestVote(RequestVote request)
     {
-        // A newer term only gets here if this server hears a leader. Then it does not answer.
+        // A request with a newer term only gets here if this server still hears from a leader. Ignore it.
         if (request.Header.Term > server.State.Term) return false;
 
-        // Another message has already raised the term, but the old leader may still rely on the vote lease.
+        // Ignore the request during a vote lease. Another message has raised the term, but the old leader may
+        // still rely on the lease.
         if (lease.IsGranted && !request.IsTransfer) return false;
 
         var (state, candidate) = (server.State, request.Header.Sender);

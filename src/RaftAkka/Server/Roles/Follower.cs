@@ -42,7 +42,7 @@ internal sealed class Follower : Role
 
     private ElectionTimeouts Timeouts => Context.Elections.Timeouts;
 
-    // The leader's next message waits behind bytes that keep arriving.
+    // Whether bytes from the leader keep arriving, so its next message is only delayed behind them.
     private bool IsReceiving =>
         _watch is { Leader: { } leader, IsDisconnected: false }
         && Server.Parts.Peers.IsBusy(leader) && Server.Now - _watch.LastHeard < LinkProgress.BusyMax;
@@ -53,7 +53,8 @@ internal sealed class Follower : Role
         Frame.StartTimer(_watch.ElectionTimeout, new ElectionTimer(this, IsConfirmation: false));
     }
 
-    // The time in which this server syncs its term or vote is no silence of the candidate, which waits for it.
+    // Restart the election timeout once the term or vote is synced. The candidate was waiting for that sync,
+    // so the time does not count as its silence.
     public override void OnLogWritten()
     {
         if (!_awaitsSync || Context.Elections.IsSyncing) return;
@@ -62,7 +63,8 @@ internal sealed class Follower : Role
         if (_watch.Leader is null) _watch.AwaitElection(Server.Now, Context.Elections.DrawBackoff());
     }
 
-    // All founders have just answered as empty, so the election timeout has no leader to wait for.
+    // All initial members have just reported that they are empty, so no leader exists. Campaign without
+    // waiting for the election timeout.
     public override void OnToldToFound()
     {
         if (State.Term == Term.Zero && MayCampaign(Server.Now)) Frame.BecomePreCandidate();
@@ -76,7 +78,8 @@ internal sealed class Follower : Role
 
     public override void Receive(object message)
     {
-        // Any other message may need the state: a read, a snapshot, a digest, an election or the stop.
+        // Apply the held commits first, because any other message may need the state: a read, a snapshot, a
+        // digest, an election or the stop.
         if (message is not (AppendEntries or LogWritten or ClientAsksTerm)) _held.Release();
 
         switch (message)
@@ -134,9 +137,9 @@ internal sealed class Follower : Role
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
             case LogMatch.Gap or LogMatch.NewEntries when Disk.IsBacklogged:
-                // Refused: the leader sends the entries again later. The answer shows that this server is
-                // alive and which entries it has. It does not report the gap, because the leader would then
-                // resend everything from there with every heartbeat.
+                // The disk is backlogged, so drop the entries; the leader resends them later. The reply shows
+                // that this server is alive and which entries it has. It does not report the gap, because the
+                // leader would then resend everything from there with every heartbeat.
                 AcceptKnown(leader, append.Round, LogIndex.Min(State.CommitIndex, State.Ledger.Durable));
                 break;
 
@@ -231,7 +234,8 @@ internal sealed class Follower : Role
     {
         if (now.Header.Term != State.Term || _watch.Leader != now.Header.Sender || !Identity.IsVoter || !State.HasNextTerm) return;
 
-        // This server could not store its own vote, or not answer clients. The leader continues and chooses another target.
+        // Decline if this server could not store its own vote or could not answer clients. The leader
+        // continues, and chooses another target.
         if (Disk.IsImpaired || Server.MachineHealth.IsImpaired || State.IsRetired) return;
 
         Server.Events.CampaignsForTransfer(now.Header.Sender);
@@ -257,7 +261,7 @@ internal sealed class Follower : Role
         }
         else if (!_watch.HasElapsed(now))
         {
-            // A leader may end the back-off meanwhile.
+            // Check again within one election timeout, because a new leader may end the back-off early.
             var rest = _watch.Deadline - now;
             if (rest > _watch.ElectionTimeout) rest = _watch.ElectionTimeout;
             Frame.StartTimer(rest, timer with { IsConfirmation = false });
@@ -275,8 +279,9 @@ internal sealed class Follower : Role
         }
     }
 
-    // Voters campaign first. A non-voter that wins only commits its own removal, and then steps down.
-    // An outvoted server may be the only one with all entries. If it wins, it passes them and leadership on.
+    // Voters campaign first; non-voters and outvoted servers wait longer. A non-voter that wins only commits
+    // its own removal, and then steps down. An outvoted server may be the only one with all entries. If it
+    // wins, it replicates them and transfers leadership.
     private bool MayCampaign(TimeSpan now) => !Disk.IsImpaired && Identity.CampaignRight switch
     {
         _ when State.IsRetired || !Context.Starter.Decision.MayCampaign => false,
@@ -324,10 +329,11 @@ internal sealed class Follower : Role
         _watch.OnHeard(leader, Server.Now);
         Context.Replica.OnChunk(install);
 
-        // The snapshot for a repair may be older than the committed members.
+        // Pass the committed members only for a newer snapshot. A snapshot for a repair may predate them.
         var known = install.Last.Index > State.CommitIndex ? Members.At(State.CommitIndex) : null;
 
-        // The state never moves back. Committed entries are also in the leader's log (§5.4), so acknowledge those.
+        // If the snapshot is not needed, skip it, because the state never moves back. Acknowledge the
+        // committed entries instead, which are also in the leader's log (§5.4).
         if (Context.Snapshots.Needs(install.Last))
             Server.Parts.Streams.Tell(new ReceiveChunk(install) { Known = known });
         else

@@ -99,7 +99,8 @@ internal sealed class Leader : Role
 
     public override LevelAdoption Adoption { get; }
 
-    // A client's upload that fills this server's link makes it lose the followers' packets, too.
+    // Allow extra time while a client's upload saturates this server's link, because the followers' packets
+    // get lost, too.
     private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance
         + (Server.Parts.Peers.IsCongested ? LinkProgress.StallMax : TimeSpan.Zero);
 
@@ -156,7 +157,8 @@ internal sealed class Leader : Role
         }
     }
 
-    // Followers that stop, too, can only save the entries that they know to be committed.
+    // Send the commit index first: followers that are also stopping can only save the entries that they know
+    // to be committed.
     public override void Retire()
     {
         if (Context.StopSnapshot.IsNeeded) _replicator.SendHeartbeats();
@@ -172,7 +174,7 @@ internal sealed class Leader : Role
 
     public override void OnSnapshotReceived(SnapshotReceived received)
     {
-        // The leader's log already has its entries.
+        // Ignored, because the leader's log already has the snapshot's entries.
     }
 
     public override void OnCompacted()
@@ -221,7 +223,7 @@ internal sealed class Leader : Role
             Server.PeerClocks.OnHeard(follower.Peer, clock - Server.CalendarTime);
         if (follower.Doubt?.IsRefutedBy(accepted) == true) follower.EndDoubt();
 
-        // The index from which on the follower no longer needs the snapshot.
+        // A follower that has matched this index no longer needs the snapshot.
         var suffices = LogIndex.Min(State.Log.Base.Index, follower.Install?.Snapshot.Last.Index ?? LogIndex.Zero);
         if (accepted.Matched >= suffices)
         {
@@ -241,7 +243,7 @@ internal sealed class Leader : Role
     {
         if (IsOfFutureRound(rejected, rejected.Round) || !TryHear(rejected, out var follower)) return;
 
-        // It may have restarted, with another release or state.
+        // The follower may have restarted with another release or state, so forget both.
         if (follower.Report is { } report)
             follower.Report = report with { Release = ReleaseLevel.Unknown, Replica = ReplicaState.Unknown };
         _reads.OnRoundAnswered(follower.Peer, rejected.Round, rejected.LeaseMilliseconds);
@@ -331,7 +333,8 @@ internal sealed class Leader : Role
 
     private void OnHeartbeatTimer(HeartbeatTimer timer)
     {
-        // A follower only answers whole messages. Until then, the bytes that it keeps receiving are its answer.
+        // A follower only answers complete messages. While it is still receiving a large one, count that as a
+        // sign of life.
         foreach (var follower in _followers.All)
             if (Server.Parts.Peers.IsBusy(follower.Peer)) follower.OnReceiving(Server.Now);
 
@@ -364,8 +367,8 @@ internal sealed class Leader : Role
         || (_followers.TryFind(voter, out var follower)
             && (Server.Now - follower.LastHeard < AnswerTimeout || follower.MayBeReceiving(Server.Now))));
 
-    // A removed server gets the log until it stops answering. After its removal is committed, its answers
-    // only get a removal notice, and it stops.
+    // A removed server gets the log until it stops answering. Once its removal is committed, the leader
+    // responds to its messages only with a removal notice, and the server stops.
     private void DropRemovedFollowers()
     {
         foreach (var follower in _followers.All)

@@ -21,7 +21,10 @@ internal sealed class LogDoubt(ServerContext server, Members members)
     /// <summary>The last term whose entries this server may have lost; 0 if it has no doubt.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>This server's doubt, and an election that waits because of one, for the operator.</summary>
+    /// <summary>
+    /// The problems to report: this server may have lost entries, or an election is waiting because a voter
+    /// may have.
+    /// </summary>
     public IEnumerable<Problem> Problems
     {
         get
@@ -32,7 +35,7 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         }
     }
 
-    // The requests for reads have the ids after this one.
+    // The id of this class's ReadIndex request. WaitingReads uses only higher ids, so they never collide.
     private ReadId OwnRequest => new(server.Parts.Start.Incarnation);
 
     public void Recover(LogOpened opened)
@@ -41,7 +44,9 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         if (Term != Term.Zero) server.Events.LogInDoubt(ServerProblems.LogInDoubt(Term));
     }
 
-    /// <summary>Starts a count of votes or pre-votes, and reports if doubts made the last one fail.</summary>
+    /// <summary>
+    /// Starts a count of votes or pre-votes, and reports if the last count failed because of doubtful voters.
+    /// </summary>
     public Ballot NewBallot()
     {
         var waiting = _ballot is { WaitsForDoubt: true } failed
@@ -70,7 +75,8 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         }
         else if (_leaderLast is null && server.Now >= _nextAsk)
         {
-            // An append may be a late one from before the crash. An answer with this start's id cannot be.
+            // Ask the leader for its last index. An append might be a delayed one from before the crash, but
+            // a reply with this incarnation's id cannot be.
             _nextAsk = server.Now + server.Settings.ElectionTimeoutMin;
             server.Tell(leader, new AskReadIndex(server.Header, OwnRequest));
         }

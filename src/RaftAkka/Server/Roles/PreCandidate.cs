@@ -26,8 +26,8 @@ internal sealed class PreCandidate : Role
     }
 
     /// <summary>
-    /// The server's own election of this term, which has timed out; null if there is none. Its votes still count,
-    /// so voters with slow disks or links cost no further term.
+    /// The server's own election of this term, which has timed out; null if there is none. Late votes still
+    /// count, so voters with slow disks or links do not force another term.
     /// </summary>
     public Ballot? Election { get; init; }
 
@@ -93,7 +93,8 @@ internal sealed class PreCandidate : Role
         CheckWaiting();
         Context.Bootstrap.WarnIfDue();
 
-        // An impaired disk could not store the server's own vote, and a permit to bootstrap may have expired.
+        // Stop campaigning if the disk could not store the server's own vote, or if its permission to
+        // bootstrap has expired.
         if (Disk.IsImpaired || !Context.Starter.Decision.MayCampaign) Frame.BecomeFollower(leader: null);
         else Frame.BecomePreCandidate(election: Election);
     }

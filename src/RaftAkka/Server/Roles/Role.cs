@@ -40,13 +40,13 @@ internal abstract class Role(RoleContext context)
     /// <summary>The progress of the followers; empty if there are none.</summary>
     public virtual IReadOnlyList<MemberProgress> Progress => [];
 
-    /// <summary>What changes the members without an operator; null unless the server leads.</summary>
+    /// <summary>Changes the members without an operator; null unless the server leads.</summary>
     public virtual Autopilot? Autopilot => null;
 
-    /// <summary>How many failures the cluster can take; null unless the server leads.</summary>
+    /// <summary>How many failures the cluster can tolerate; null unless the server leads.</summary>
     public virtual FailureTolerance? Tolerance => null;
 
-    /// <summary>What decides on a journal's feature level; null unless the server leads.</summary>
+    /// <summary>Decides when a journal adopts a new feature level; null unless the server leads.</summary>
     public virtual LevelAdoption? Adoption => null;
 
     /// <summary>How fast commands are admitted; null unless the server leads.</summary>
@@ -55,10 +55,10 @@ internal abstract class Role(RoleContext context)
     /// <summary>The snapshots that are being sent to followers.</summary>
     public virtual IReadOnlyCollection<EntryId> SnapshotsInUse => [];
 
-    /// <summary>The entries after which followers need the log.</summary>
+    /// <summary>For each follower, the index after which it still needs the log.</summary>
     public virtual IEnumerable<LogIndex> LogNeededAfter => [];
 
-    /// <summary>What else followers need of the log, if the state is on disk.</summary>
+    /// <summary>The followers' further requirements on the log, if the state is on disk.</summary>
     public virtual CheckpointNeeds CheckpointNeeds => default;
 
     protected RoleContext Context => context;
@@ -106,7 +106,7 @@ internal abstract class Role(RoleContext context)
     {
     }
 
-    /// <summary>Called when the server has accepted the order to found a cluster.</summary>
+    /// <summary>Called when the server has accepted a request to bootstrap a cluster.</summary>
     public virtual void OnToldToFound()
     {
     }
@@ -119,7 +119,7 @@ internal abstract class Role(RoleContext context)
     /// <summary>Called before a stop. The server never leads again.</summary>
     public virtual void Retire()
     {
-        // A follower without a leader starts over, because late votes could still elect it.
+        // Even a follower re-enters its role if it has no leader, because late votes could still elect it.
         var mayLead = Name != ServerRole.Follower || KnownLeader is null;
         if (!State.IsRetired && HearsPeers && mayLead) Frame.BecomeFollower(leader: null);
         State.IsRetired = true;
@@ -148,7 +148,9 @@ internal abstract class Role(RoleContext context)
         context.Reads.RefuseOverdue();
     }
 
-    /// <summary>Adds a vote to the server's own election of this term, and leads if that is won.</summary>
+    /// <summary>
+    /// Counts a vote in the server's own election of this term, and becomes leader if it has a quorum.
+    /// </summary>
     protected void CountVote(Ballot ballot, VoteReply reply)
     {
         Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");

@@ -12,7 +12,8 @@ namespace RaftAkka.Server.State;
 /// </summary>
 internal sealed class DiskMonitor(ServerContext server)
 {
-    // A write waits for the sync in progress, for four syncs if it starts a segment, and for its own. One is spare.
+    // A write waits for the sync in progress, for four syncs if it starts a segment, and for its own. The
+    // seventh is a safety margin.
     private const int SyncsPerWriteMax = 7;
 
     // A state machine on disk applies nothing while its engine flushes and takes a checkpoint.
@@ -24,11 +25,14 @@ internal sealed class DiskMonitor(ServerContext server)
     public DiskState State => _health.StateAt(server.State.Ledger.OldestPending, server.Now);
 
     /// <summary>
-    /// The state for the operator: a disk that takes entries may still be too full for a snapshot.
+    /// The state shown to the operator. A disk that accepts entries is shown as full if a needed snapshot
+    /// does not fit.
     /// </summary>
     public DiskState ReportedState => SnapshotProblem is null ? State : DiskState.Full;
 
-    /// <summary>Why the disk does not take a snapshot that the server still needs; null if it does.</summary>
+    /// <summary>
+    /// Why a snapshot that the server still needs does not fit on the disk; null if there is no such problem.
+    /// </summary>
     public string? SnapshotProblem =>
         _unfit?.Last.Index > server.State.CommitIndex || server.MachineHealth.Divergence is not null
             ? _unfit?.Problem
@@ -40,7 +44,9 @@ internal sealed class DiskMonitor(ServerContext server)
     /// <summary>Whether a new write would wait for long: the disk is full or stalled.</summary>
     public bool IsImpaired => _health.Full is not null || IsStalled;
 
-    /// <summary>Whether a write has waited for longer than slow syncs explain, or the disk takes no more.</summary>
+    /// <summary>
+    /// Whether a write has waited longer than slow syncs explain, or the disk is both stalled and backlogged.
+    /// </summary>
     public bool Hangs =>
         server.Now - server.State.Ledger.OldestPending >= SyncsPerWriteMax * SyncMax || (IsBacklogged && IsStalled);
 
@@ -48,7 +54,9 @@ internal sealed class DiskMonitor(ServerContext server)
     public bool IsOverdue =>
         IsStalled && server.Now - server.State.Ledger.OldestPending >= SyncsPerWriteMax * SyncAllowance;
 
-    /// <summary>The time that timeouts allow for one sync: the usual one, up to a limit.</summary>
+    /// <summary>
+    /// The time that timeouts allow per sync: its typical duration, capped at <c>SyncMax</c>.
+    /// </summary>
     public TimeSpan SyncAllowance => UsualSync < SyncMax ? UsualSync : SyncMax;
 
     /// <summary>Whether more bytes are waiting for the disk than the settings allow.</summary>
@@ -65,7 +73,9 @@ internal sealed class DiskMonitor(ServerContext server)
             : null;
     }
 
-    /// <summary>The problem of a data directory that is not at its path; null if it is there.</summary>
+    /// <summary>
+    /// The problem to report if the data directory is no longer at its path; otherwise null.
+    /// </summary>
     public string? DirectoryProblem { get; private set; }
 
     /// <summary>The disk's problem, for the operator; null if there is none.</summary>
@@ -89,7 +99,7 @@ internal sealed class DiskMonitor(ServerContext server)
             + $"{server.State.Ledger.PendingBytes} bytes are waiting"
         : $"slow: its recent syncs took {UsualSync.TotalMilliseconds:0} ms each";
 
-    /// <summary>Call when writes are durable, before the ledger learns it.</summary>
+    /// <summary>Call when writes have become durable, before the ledger is updated.</summary>
     public void OnWritten()
     {
         if (server.State.Ledger.OldestPending is { } submitted) _health.OnSynced(submitted, server.Now);

@@ -7,15 +7,17 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Server.State;
 
 /// <summary>
-/// The backup target as an empty server sees it. Only <see cref="AwaitCleanUp"/> waits for the target or the
-/// disk. A task that fails has the facts in its exception's message.
+/// An empty server's access to the backup target. Only <see cref="AwaitCleanUp"/> blocks on the target or the
+/// disk. A failed task explains the cause in its exception's message.
 /// </summary>
 internal interface IRestoreSource
 {
-    /// <summary>What <see cref="Adopt"/> was told. It outlasts the restart that follows.</summary>
+    /// <summary>The argument of <see cref="Adopt"/>. It survives the server's restart that follows.</summary>
     BackupHistory? Silent { get; }
 
-    /// <summary>How far a long preparation is, or what it waits for; null if there is no news.</summary>
+    /// <summary>
+    /// The progress of a long preparation, or what it is waiting for; null if there is nothing to report.
+    /// </summary>
     string? Progress { get; }
 
     /// <summary>
@@ -29,13 +31,16 @@ internal interface IRestoreSource
 
     Task<TargetListing> ListAsync();
 
-    /// <summary>Restores the moment that the settings name, beside the server's empty log.</summary>
+    /// <summary>
+    /// Restores the point in time that the settings specify, into staging folders beside the server's empty
+    /// log.
+    /// </summary>
     Task<PreparedRestore> PrepareAsync(BackupCatalogue catalogue, LogIdentity identity);
 
     /// <summary>Lets the prepared data replace the log at its next start, if that is still empty.</summary>
     /// <param name="silent">
-    /// The target's latest history, if the server has watched it stay unchanged for longer than a living
-    /// cluster pauses. The new cluster's leader then need not watch it again.
+    /// The target's latest history, if the server has seen it stay unchanged for longer than a live cluster
+    /// would pause. The new cluster's leader then need not watch it again.
     /// </param>
     void Adopt(BackupHistory? silent);
 
@@ -51,15 +56,20 @@ internal interface IRestoreSource
     Task MarkRestoredAsync(RestoreNote restore, IReadOnlyList<string> addresses);
 }
 
-/// <summary>The target has not taken the mark of a restore that has all of its log.</summary>
+/// <summary>
+/// The target has refused a restore's marker. That is harmless, because the restore includes the target's
+/// whole log.
+/// </summary>
 internal sealed class HarmlessRefusalException(Exception refusal) : Exception(refusal.Message, refusal);
 
 /// <summary>What an empty server finds in its backup target.</summary>
 /// <param name="Catalogue">The backups of its own group.</param>
-/// <param name="Siblings">The node's other groups that differ from it in having backups.</param>
+/// <param name="Siblings">
+/// The node's other groups that have backups while this group has none, or the reverse.
+/// </param>
 internal sealed record TargetListing(BackupCatalogue Catalogue, IReadOnlyList<SiblingFacts> Siblings);
 
-/// <summary>A restore that waits beside the server's empty log.</summary>
+/// <summary>A restore that is staged beside the server's empty log.</summary>
 /// <param name="Summary">What was restored, in sentences.</param>
 /// <param name="Source">The name of the cluster that wrote the backups.</param>
 internal sealed record PreparedRestore(string Summary, ClusterId Source);

@@ -13,7 +13,7 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     private int _restoring;
     private string? _unknownCommand;
 
-    /// <summary>Why the state machine applies nothing until an upgrade or a repair; null if it does.</summary>
+    /// <summary>Why the state machine is suspended until an upgrade or a repair; null if it is not.</summary>
     public string? Suspension => Divergence ?? _unknownCommand;
 
     /// <summary>Whether the state is sound, but only another version can apply the next command.</summary>
@@ -28,7 +28,9 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     /// <summary>The additional time that the state machine gets, because it may be waiting for a slow disk.</summary>
     public TimeSpan Allowance { get; set; }
 
-    /// <summary>Whether a follower has long applied nothing, because of its storage's backlog.</summary>
+    /// <summary>
+    /// Whether a follower has applied nothing for a long time because of its storage's backlog.
+    /// </summary>
     public bool IsPaused { get; set; }
 
     /// <summary>Whether the state machine hangs, restores a snapshot, or is suspended or paused.</summary>
@@ -47,13 +49,16 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     public void OnDispatched() => _waitingSince ??= now();
 
     /// <summary>Call when the state machine has applied entries.</summary>
-    /// <param name="isIdle">Whether these were all that it had.</param>
+    /// <param name="isIdle">True if no more entries are waiting to be applied.</param>
     public void OnApplied(bool isIdle) => _waitingSince = isIdle ? null : now();
 
     /// <summary>Call when the state machine begins to restore a snapshot.</summary>
     public void OnRestoring() => _restoring++;
 
-    /// <summary>Call when the state machine has restored a snapshot, which also has the effects of an unknown command.</summary>
+    /// <summary>
+    /// Call when the state machine has restored a snapshot. The snapshot includes the effects of any unknown
+    /// command, which ends that suspension.
+    /// </summary>
     public void OnRestored()
     {
         _restoring--;

@@ -46,7 +46,7 @@ internal sealed class PublishedView(
 
     /// <param name="members">The members and their addresses.</param>
     /// <param name="withheld">The other members.</param>
-    /// <param name="index">The index of their entry; 0 if they come from the settings.</param>
+    /// <param name="index">The index of their configuration entry; 0 if they come from the settings.</param>
     public void PublishMembers(IReadOnlyList<MemberAddress> members, IReadOnlyList<RosterEntry> withheld, LogIndex index)
     {
         Current = Current with { Members = members, Withheld = withheld, MembersIndex = index };

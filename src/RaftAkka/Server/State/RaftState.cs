@@ -42,15 +42,18 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>Whether the server is about to stop, and so never leads again.</summary>
     public bool IsRetired { get; set; }
 
-    /// <summary>What snapshot and log told at the start, before the machine has them.</summary>
+    /// <summary>
+    /// Values read from the snapshot and the log at startup, before the state machine has loaded them.
+    /// </summary>
     public (UInt128 StateStart, long LastLoss) Stored { get; set; }
 
     /// <summary>The last digest that was appended to the log; null if none is known.</summary>
     public LoggedDigest? LatestDigest { get; private set; }
 
     /// <summary>
-    /// The last entry of the latest snapshot that this process has loaded, or of a changed replay that it has
-    /// accepted. Another release may have decided the commands up to it, by other rules.
+    /// The last entry of the latest snapshot that this process has loaded, or of an accepted replay that
+    /// changed results. Another release, with different rules, may have applied the commands up to this
+    /// entry.
     /// </summary>
     public LogIndex InheritedThrough { get; set; }
 
@@ -81,7 +84,7 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     {
         Invariant.Holds(term > Term, "a term never goes back");
 
-        Ledger.DropDeferred();   // These messages are for a leader or candidate of the previous term.
+        Ledger.DropDeferred();   // The deferred messages are for a leader or candidate of the old term.
         Save(new HardState(term, vote));
     }
 

@@ -23,7 +23,8 @@ internal sealed class ServerContext(
     RaftNodeSettings settings, ServerParts parts, ServerEvents events, ServerMetrics metrics, IActorRef self,
     ITimeProvider clock)
 {
-    // Slow commands are common, and a transfer of leadership interrupts all clients.
+    // Election timeouts before the state machine counts as hanging. Generous, because slow commands are
+    // common, and a leadership transfer interrupts all clients.
     private const int MachineTimeouts = 4;
 
     private MessageHeader? _header;
@@ -47,10 +48,10 @@ internal sealed class ServerContext(
 
     public TimeSpan Now => clock.MonotonicClock;
 
-    /// <summary>The calendar time, for people and state machines. Nothing in Raft depends on it.</summary>
+    /// <summary>The wall-clock time, for people and state machines. Nothing in Raft depends on it.</summary>
     public DateTimeOffset CalendarTime => clock.Now;
 
-    /// <summary>The machine's feature level, unless this server holds that back.</summary>
+    /// <summary>The machine's feature level, or a lower one if <c>hold-feature-level</c> is set.</summary>
     public byte FeatureLevel => settings.HoldsFeatureLevel && parts.Journal is { } journal
         ? Math.Max(journal.FeatureLevelMin, journal.FeatureLevelOfState)
         : parts.FeatureLevel;
@@ -74,7 +75,9 @@ internal sealed class ServerContext(
 
     public PublishedView View { get; } = new(settings.Members, parts.Observer, events, metrics);
 
-    /// <summary>What the server tells its peers about state machines. The <c>KindGuard</c> sets it.</summary>
+    /// <summary>
+    /// The state machine kinds that the server reports to its peers. <c>KindGuard</c> sets it.
+    /// </summary>
     public KindReport Kinds { get; set; }
 
     /// <summary>The header of every message to a peer. It is created once per term.</summary>

@@ -368,7 +368,7 @@ internal sealed class ServerEvents(
             + "from the cluster, and add it under a new server id. If all servers have such a term, restore a "
             + "backup.", Prefix, term);
 
-    // Other servers' messages cause these warnings, so their number is limited.
+    // Rate-limited, because other servers' messages trigger these warnings.
     private void Warn(string what, string template, params object[] facts)
     {
         if (!_peerWarnings.TryTake(what, out _)) return;

@@ -38,7 +38,7 @@ internal sealed record ServerParts(
     /// <summary>The state machine; null if it is no journal, or does not exist yet.</summary>
     public IJournalEnd? Journal => Features is { IsValueCreated: true } made ? made.Value.Journal : null;
 
-    /// <summary>The state machine; null if it does not tell how it grows, or does not exist yet.</summary>
+    /// <summary>The state machine; null if it does not report its growth, or does not exist yet.</summary>
     public IGrowingMachine? Growing => Features is { IsValueCreated: true } made ? made.Value.Growing : null;
 
     /// <summary>Measures the data directory; null for a disk without limits.</summary>

@@ -47,13 +47,20 @@ internal record ServerRules
 
     public virtual StartDecision Start(StartFacts facts) => StartRule.Decide(facts);
 
-    /// <summary>The damage to the log that a failure shows, the only reason to give the log up.</summary>
+    /// <summary>
+    /// The log corruption that an exception reports, or null. Only corruption justifies discarding the log.
+    /// </summary>
     public virtual FoundDamage? DamageOf(Exception cause) => (cause as UnusableLogException)?.Damage;
 
-    /// <summary>A read may go wrong once. Only what the next one finds again is on the disk.</summary>
+    /// <summary>
+    /// Whether the corruption is really on disk. One read may go wrong, so a second read must find it again.
+    /// </summary>
     public virtual bool IsProven(FoundDamage damage, FoundDamage? foundBefore) => damage.Repeats(foundBefore);
 
-    /// <summary>A disk that damages each new log must not keep the leader busy with snapshots.</summary>
+    /// <summary>
+    /// Whether to pause repairs, so that a disk that corrupts each new log does not keep the leader busy with
+    /// snapshots.
+    /// </summary>
     public virtual bool MustRest(int repairsInLastHour) => repairsInLastHour >= 20;
 
     /// <summary>Whether a server knows another server that it can ask for a repair.</summary>
@@ -62,7 +69,10 @@ internal record ServerRules
 
     public virtual JoinDecision Join(JoinFacts own, Member? seat) => JoinRule.Decide(own, seat);
 
-    /// <summary>Whether a request to join was made for the present members, given both indexes.</summary>
+    /// <summary>
+    /// Whether a join request was made for the current configuration, given the two configurations' log
+    /// indexes.
+    /// </summary>
     public virtual bool IsCurrent(LogIndex seen, LogIndex present) => seen == present;
 
     public virtual IEnumerable<(HealingGuard Guard, string Facts)> Obstacles(

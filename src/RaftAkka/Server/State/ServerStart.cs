@@ -5,7 +5,7 @@ using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Server.State;
 
-/// <summary>How a node starts its server this time.</summary>
+/// <summary>The parameters for one start of a node's server.</summary>
 internal sealed record ServerStart
 {
     /// <summary>A number that is unique among the server's starts. Its request ids start there.</summary>
@@ -14,7 +14,7 @@ internal sealed record ServerStart
     /// <summary>The founding id that this server gives a cluster without one, if it leads.</summary>
     public FoundingId NewFounding { get; init; }
 
-    /// <summary>The founding id that the data directory had last; none if it is unknown.</summary>
+    /// <summary>The founding id last recorded in the data directory; none if it is unknown.</summary>
     public FoundingId FoundingOfData { get; init; }
 
     /// <summary>Whether an endpoint in this process reads the server's state. It may start later.</summary>
@@ -25,29 +25,33 @@ internal sealed record ServerStart
     /// </summary>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
-    /// <summary>Whether the server runs outside Development and the test kit.</summary>
+    /// <summary>Whether the server runs outside the Development environment and the test kit.</summary>
     public bool IsDeployed { get; init; }
 
-    /// <summary>The backups that may exist of an earlier cluster; null without a backup target.</summary>
+    /// <summary>
+    /// The backup target, which may hold an earlier cluster's backups; null if there is none.
+    /// </summary>
     public IRestoreSource? Backups { get; init; }
 
     /// <summary>
-    /// Whether the log may belong to another id, which then replaces the one in the settings.
+    /// Whether to accept a log that belongs to the given server id. That id then replaces the one in the
+    /// settings.
     /// </summary>
     public Predicate<ServerId>? AcceptsId { get; init; }
 
     /// <summary>
-    /// The damage that the last server has found in the log, which stays closed; null if none.
+    /// The corruption that the previous start found in the log; null if none. If set, the log is not opened.
     /// </summary>
     public FoundDamage? Damage { get; init; }
 
     /// <summary>
-    /// The id of a new log, before which the old data is set aside; null to open the present one.
+    /// The disk id for a new log, which is created after the old data is moved aside; null to open the
+    /// existing log.
     /// </summary>
     public DiskId? NewDisk { get; init; }
 
     /// <summary>
-    /// The time before which the server asks for no new identity, because it has needed many.
+    /// The earliest time at which the server may ask for a new identity. It is delayed after many repairs.
     /// </summary>
     public TimeSpan RejoinsAfter { get; init; }
 }

@@ -34,13 +34,13 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     /// <summary>How far a journal had been applied before this start.</summary>
     public OffsetMarker? EarlierEnd { get; set; }
 
-    /// <summary>The state of the sessions after that entry.</summary>
+    /// <summary>The state of the sessions at <c>AppliedIndex</c>.</summary>
     public SessionsNow Sessions { get; private set; }
 
     /// <summary>The entries whose proposers are waiting for an answer.</summary>
     public AwaitedEntries Awaited { get; } = new();
 
-    /// <summary>The work that the applied entries have left to the storage.</summary>
+    /// <summary>The storage's pending background work for the applied entries.</summary>
     public BacklogMonitor Backlog { get; } = new(server);
 
     public ReplayCheck Replay { get; } = new(server);
@@ -71,7 +71,9 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         if (!server.MachineHealth.IsUnchecked) reads.OnDispatched(DispatchedIndex);
     }
 
-    /// <summary>Passes a request for a digest to the machine, right after the entry that it names.</summary>
+    /// <summary>
+    /// Passes a digest request to the machine, right after the entry at the request's index.
+    /// </summary>
     public void Schedule(CaptureDigest capture)
     {
         _capture = capture;
@@ -140,14 +142,17 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         (DispatchedIndex, _read, _capture) = (snapshot, null, null);
         Replay.Cancel();
 
-        // The snapshot includes them, and a suspended machine never reports them as applied.
+        // Forget the dispatched entries: the snapshot includes them, and a suspended machine never reports
+        // them as applied.
         _dispatched.Clear();
         _dispatchedBytes = 0;
         server.MachineHealth.OnRestoring();
         reads.OnDispatched(snapshot);
     }
 
-    /// <summary>Call at the start if the state up to an entry is lost. Only a later snapshot helps.</summary>
+    /// <summary>
+    /// Call at startup if the state up to an entry is lost. Only a later snapshot can restore it.
+    /// </summary>
     public void OnLost(LogIndex through) => (DispatchedIndex, AppliedIndex) = (through, through);
 
     /// <summary>Call when the machine has restored a snapshot.</summary>

@@ -9,12 +9,13 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.StateMachine;
 
 /// <summary>
-/// A server's own part in the comparison of replicas, in every role: it digests its state at the index that
-/// the leader names, and takes the consequences of the verdict.
+/// This server's part in the comparison of replicas, in every role. It computes a digest of its state at the
+/// index that the leader chooses, and acts on the leader's verdict.
 /// </summary>
 internal sealed class OwnReplica(ServerContext server, Applier applier)
 {
-    // With so many verdicts in the period, the cause remains, and another repair would only hide it.
+    // After this many divergences within the period, stop repairing: the cause persists, and another repair
+    // would only hide it.
     private const int DivergencesMax = 3;
     private const long DivergencePeriodMilliseconds = 60 * 60 * 1000;
 
@@ -43,11 +44,15 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
 
     public bool IsBeingRepaired => _repair.IsRestoring || Need != RepairNeed.None;
 
-    /// <summary>Whether the state differs from another server's. A lost one does not.</summary>
+    /// <summary>
+    /// Whether the state differs from another server's. A lost state does not count as diverged.
+    /// </summary>
     public bool HasDiverged =>
         State is ReplicaState.Differs or ReplicaState.Outvoted && Need != RepairNeed.Lost;
 
-    /// <summary>How far the server is with its own repair, for the operator; null without one.</summary>
+    /// <summary>
+    /// The progress of the server's own repair, for the operator; null if there is no repair.
+    /// </summary>
     public string? RepairStep =>
         _repair.IsRestoring ? RepairProblems.Restores
         : !IsOutvoted || !server.Settings.Heals ? null
@@ -141,8 +146,8 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     }
 
     /// <summary>
-    /// Call when a replay has given another state than the logged digest. Nothing is stored: the snapshots
-    /// are sound, and the next start, perhaps of another release, checks again.
+    /// Call when a replay has produced a state that does not match the logged digest. The verdict is not
+    /// persisted: the snapshots are intact, and the next start, perhaps of another release, checks again.
     /// </summary>
     public void OnContradicted(LogIndex index)
     {
@@ -158,7 +163,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     private void AnswerAsSuspended(AskDigest ask) =>
         OnComputed(new DigestComputed(ask, Digest.None("its state machine is suspended")));
 
-    // Calendar time, because the history outlives the process.
+    // Records a divergence. Uses wall-clock time, because the list outlives the process.
     private IReadOnlyList<long> Count()
     {
         var now = Math.Max(0, server.CalendarTime.ToUnixTimeMilliseconds());
@@ -195,10 +200,10 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
 
     private sealed class OwnRepair
     {
-        /// <summary>The times of the last verdict, and of those in the period before it.</summary>
+        /// <summary>The times of the last divergence, and of those in the period before it.</summary>
         public IReadOnlyList<long> Divergences { get; set; } = [];
 
-        /// <summary>The last chunk of the leader's snapshot.</summary>
+        /// <summary>The progress and arrival time of the latest chunk of the leader's snapshot.</summary>
         public (long Percent, TimeSpan At)? Received { get; set; }
 
         public bool IsRestoring { get; set; }

@@ -34,7 +34,7 @@ internal sealed class SnapshotKeeper(
     /// <summary>The newest snapshot on disk that this server has reached.</summary>
     public StoredSnapshot? Newest { get; private set; }
 
-    /// <summary>Whether the state that the snapshots have is right.</summary>
+    /// <summary>Tracks whether this server's state is correct, and so fit for a snapshot.</summary>
     public OwnReplica Replica => replica;
 
     public Applier Applier => applier;
@@ -48,7 +48,7 @@ internal sealed class SnapshotKeeper(
 
     public bool IsRestoring => _restoring > 0;
 
-    /// <summary>Why the machine has no state that a snapshot should have.</summary>
+    /// <summary>Why the machine's state must not be saved in a snapshot now; null if it may be.</summary>
     public string? Obstacle =>
         replica.IsOutvoted ? $"its state {(replica.HasDiverged ? "has diverged" : "is lost")}, and waits for its repair"
         : _restoring > 0 ? "it is still restoring its state"
@@ -70,7 +70,7 @@ internal sealed class SnapshotKeeper(
 
     private bool LacksNeeded => _needed > (Newest?.Last.Index ?? LogIndex.Zero);
 
-    /// <summary>The new data that this server's disk takes after the applied entries.</summary>
+    /// <summary>How much new data fits on this server's disk, beyond the applied entries.</summary>
     public DiskRoom MeasureRoom()
     {
         // The size of a received state is unknown until it has a checkpoint.
@@ -120,7 +120,9 @@ internal sealed class SnapshotKeeper(
         if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, isWanted, copied)) Take();
     }
 
-    /// <summary>Takes a snapshot of all that is applied now, if need be after the one in progress.</summary>
+    /// <summary>
+    /// Takes a snapshot of everything applied so far, after the one in progress if there is one.
+    /// </summary>
     public void TakeSoon()
     {
         _needed = applier.AppliedIndex;
@@ -153,8 +155,8 @@ internal sealed class SnapshotKeeper(
         if (!_policy.IsTaking) Take();
     }
 
-    // The machine has answered the requester's read after all entries that it had by then, and a capture now
-    // includes these entries, too.
+    // The requester's read was answered after all entries dispatched by then. A snapshot captured now
+    // includes those entries, too.
     public void OnBackupRequest(IActorRef requester)
     {
         if (Obstacle is { } obstacle)
@@ -180,7 +182,7 @@ internal sealed class SnapshotKeeper(
         _policy.Failure = null;
         AnswerRequesters(snapshot.Last.Index, problem: "");
         var isNews = _policy.OnWritten(snapshot.Last.Index, written.LaterBytes);
-        // The same snapshot again, after its file was damaged.
+        // Also accept a snapshot with the same last entry: it was rewritten because its file was corrupted.
         if (isNews || snapshot.Last == Newest?.Last) Newest = snapshot;
         AnswerBackups();
         if (!isNews) return;
@@ -211,8 +213,9 @@ internal sealed class SnapshotKeeper(
     }
 
     /// <summary>
-    /// Call when the log has no space. Followers that still need old entries get a snapshot instead, and a snapshot that this
-    /// server is receiving starts over: without its log, the server could not even vote.
+    /// Call when the log has no disk space. Compacts the log even if followers still need old entries; they
+    /// get a snapshot instead. Also discards a partly received snapshot. The log comes first, because without
+    /// it the server could not even vote.
     /// </summary>
     public void FreeSpace()
     {
@@ -229,7 +232,10 @@ internal sealed class SnapshotKeeper(
         _policy.OnNotWritten(server.Now);
     }
 
-    /// <summary>Call when a receiver has found the newest snapshot to be damaged, as its file may be, too.</summary>
+    /// <summary>
+    /// Verifies the newest snapshot's file. Call when a receiver has found the snapshot corrupted, because
+    /// the local file may be the cause.
+    /// </summary>
     public void VerifyOnDoubt()
     {
         if (Newest is { } newest && _verification.TryBeginOnDoubt(server.Now)) Verify(newest);
@@ -275,10 +281,11 @@ internal sealed class SnapshotKeeper(
         var write = Compact(snapshot.Last);
         replica.OnInstalled(snapshot.Last.Index);
         ResumeFrom(snapshot, keepsCommit: isRepair && snapshot.Last.Index <= server.State.CommitIndex);
-        if (isRepair && hadNone) members.ResumeFrom(snapshot);   // They may have been lost with the state.
+        if (isRepair && hadNone) members.ResumeFrom(snapshot);   // The members may have been lost, too.
         if (isRepair) applier.Dispatch();
 
-        // A new leader finds the matching entry itself. Its snapshot of that entry may have another length.
+        // Acknowledge only to the leader that sent the snapshot. A new leader finds the matching entry
+        // itself, and its snapshot of that entry may have a different length.
         if (sentIn == server.State.Term && server.View.Current.Leader is { } leader && leader != server.Id)
             server.TellOnceDurable(write, leader, new SnapshotChunkStored(server.Header, snapshot.Last, snapshot.TotalBytes)
             {
