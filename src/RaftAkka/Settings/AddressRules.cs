@@ -36,7 +36,8 @@ internal static class AddressRules
         var mistake => mistake,
     };
 
-    // An IPv6 host has brackets, too, so they only count if the text is an address without them.
+    // Whether the text has a list's brackets. An IPv6 host has brackets, too, so they count only if the text
+    // is a valid address without them.
     private static bool IsOfList(string text) => text switch
     {
         "[" or "]" or "[]" => true,

@@ -1,6 +1,6 @@
 namespace RaftAkka.Settings;
 
-/// <summary>What makes a cluster of empty servers. The way of hosting chooses it.</summary>
+/// <summary>Who may bootstrap a cluster from empty servers. It depends on how the server is hosted.</summary>
 internal enum FounderKind
 {
     /// <summary>The servers if they have a <see cref="FoundingPermit"/>, and otherwise an operator.</summary>

@@ -23,8 +23,9 @@ internal sealed class FoundingPermit(RaftNodeSettings settings, bool isDeployed)
     private bool IsPossible =>
         settings.Founder is FounderKind.Servers or FounderKind.Application && !_hasDnsNames;
 
-    // Other servers with raft.servers have no implied permit. They promise to wait for init, and their
-    // programs may rely on its result.
+    // Whether bootstrap is permitted without InitializeUntil. With raft.servers, it is only if the
+    // application runs init. Other such servers promise to wait for init, and their programs may rely on its
+    // result.
     private bool IsImplied => settings switch
     {
         { Servers.Count: 0 } => !isDeployed || settings.Members.All(IsLocal),

@@ -1,6 +1,6 @@
 namespace RaftAkka.Settings;
 
-/// <summary>The environment that .NET's variables name, for a server without a host.</summary>
+/// <summary>The environment name from .NET's environment variables, for a server without a host.</summary>
 internal static class ProcessEnvironment
 {
     public static string Name => Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")

@@ -35,8 +35,8 @@ public sealed record RaftClientSettings
     public TimeSpan ServerTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Whether calls outlast their timeouts while the connection to a server is busy. For a client that calls on behalf
-    /// of others, which have deadlines of their own.
+    /// Whether calls may exceed their timeouts while the connection to a server is busy. For a client that
+    /// calls on behalf of other callers, which have their own deadlines.
     /// </summary>
     internal bool WaitsForBusyLinks { get; init; }
 
@@ -46,15 +46,20 @@ public sealed record RaftClientSettings
     /// </summary>
     internal bool IsCalledOnPool { get; init; }
 
-    /// <summary>The batches of queries in a row after which connections to witnesses are worth their cost.</summary>
+    /// <summary>
+    /// The number of consecutive query batches after which the client connects to witnesses.
+    /// </summary>
     internal int ReadsBeforeWitnesses { get; init; } = 16;
 
-    /// <summary>The shortest pause after witnesses have failed, and the time between their races.</summary>
+    /// <summary>
+    /// The shortest pause after witnesses have failed, and the interval at which a read asks all followers to
+    /// find the fastest.
+    /// </summary>
     internal TimeSpan WitnessInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Names the polls that few commands end. They wait at the leader: a follower with any poll needs a
-    /// message for each commit, and applies each entry at once.
+    /// Selects the long polls that few commands complete. These are sent to the leader, because a follower
+    /// with any waiting poll needs a message for each commit, and applies each entry at once.
     /// </summary>
     internal Func<ReadOnlySpan<byte>, bool>? PollsAtLeader { get; init; }
 

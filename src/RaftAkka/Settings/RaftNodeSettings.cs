@@ -34,21 +34,22 @@ public sealed record RaftNodeSettings
     public required IReadOnlyList<MemberAddress> Members { get; init; }
 
     /// <summary>
-    /// Where the servers are, in place of <see cref="Members"/>: addresses, a pattern or a DNS name. Such servers
-    /// join the cluster that they find, and only <c>raftakka init</c> or <see cref="InitializeUntil"/> founds one.
-    /// Default: none.
+    /// Where the servers are, in place of <see cref="Members"/>: addresses, a pattern or a DNS name. Such
+    /// servers join the cluster that they find, and only <c>raftakka init</c> or
+    /// <see cref="InitializeUntil"/> bootstraps a new one. Default: none.
     /// </summary>
     public IReadOnlyList<string> Servers { get; init => field = ServerList.Split(value); } = [];
 
     /// <summary>
-    /// With <see cref="Servers"/>: the address (<c>host:port</c>) at which the others reach this server. It need
-    /// not be among them. Default: the entry whose host is this machine.
+    /// With <see cref="Servers"/>: the address (<c>host:port</c>) at which the others reach this server. It
+    /// need not be in that list. Default: the entry whose host is this machine.
     /// </summary>
     public string? Address { get; init; }
 
     /// <summary>
-    /// Lets empty servers bootstrap a new cluster without <c>raftakka init</c>, until the end of a day in UTC,
-    /// such as <c>2027-01-06</c>. It only counts within a week of that end, and a server with data ignores it.
+    /// Lets empty servers bootstrap a new cluster without <c>raftakka init</c>, until the end of a day in
+    /// UTC, such as <c>2027-01-06</c>. It is valid only during the last week before that, and a server with
+    /// data ignores it.
     /// Default: none.
     /// </summary>
     public string? InitializeUntil { get; init; }
@@ -63,13 +64,14 @@ public sealed record RaftNodeSettings
     internal IReadOnlyList<SiblingGroup> Siblings { get; init; } = [];
 
     /// <summary>
-    /// Whether a new cluster tells its machine of a loss, because it may replace one that no backup shows.
+    /// Whether a new cluster reports a data loss to its state machine, because it may replace an earlier
+    /// cluster that left no backup.
     /// </summary>
     internal bool BeginsAsAfterLoss { get; init; }
 
     /// <summary>
-    /// Whether there are several servers, all on loopback, which only try a cluster out. A single one may be in
-    /// production.
+    /// Whether this is a trial cluster: several servers, all on loopback. A single server on loopback may be
+    /// in production.
     /// </summary>
     internal bool IsTrial => Seeds is { Count: > 1 } all && all.All(Addresses.IsLoopback);
 
@@ -224,7 +226,10 @@ public sealed record RaftNodeSettings
     /// </summary>
     public TimeSpan VerifyInterval { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether the server repairs damage, and as the leader lets others do so. Default on.</summary>
+    /// <summary>
+    /// Whether the server repairs corruption automatically and, as the leader, lets other servers do so.
+    /// Default on.
+    /// </summary>
     public bool Heals { get; init; } = true;
 
     /// <summary>Whether an empty server replaces the voter at its address. Default off.</summary>
@@ -232,14 +237,14 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// The log index up to which a replay may change acknowledged results. A server that refuses its replay
-    /// names the value. Default 0.
+    /// reports the value to set. Default 0.
     /// </summary>
     public long AcceptReplayThrough { get; init; }
 
     /// <summary>The ids or addresses of the replicas that may take over from a silent voter. Default: none.</summary>
     public IReadOnlyList<string> Spares { get; init => field = ServerList.Split(value); } = [];
 
-    /// <summary>The silence of a voter after which a spare takes over. Default 5 m.</summary>
+    /// <summary>How long a voter may be unresponsive before a spare takes over. Default 5 m.</summary>
     public TimeSpan SpareAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>How often a scrub of the server's files begins; zero for never. Default 1 m.</summary>
@@ -254,7 +259,10 @@ public sealed record RaftNodeSettings
     /// </summary>
     public string? BackupTarget { get; init; }
 
-    /// <summary>The writes that the loss of all volumes may cost while the target works. Default 10 s.</summary>
+    /// <summary>
+    /// The most recent span of writes that the loss of all volumes may cost, provided that the backup target
+    /// works. Default 10 s.
+    /// </summary>
     public TimeSpan BackupLossMax { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The time between two full backups. Default 24 h.</summary>
@@ -264,26 +272,27 @@ public sealed record RaftNodeSettings
     public TimeSpan BackupRetention { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// What servers that are all empty restore at their start: <c>latest</c>, a position that the tools
-    /// print, or a time such as <c>2026-03-01T12:00:00Z</c>. Default off, which is null.
+    /// What to restore at startup if all servers are empty: <c>latest</c>, a position that the tools print,
+    /// or a time such as <c>2026-03-01T12:00:00Z</c>. Default off, which is null.
     /// </summary>
     public string? BackupRestore { get; init; }
 
     /// <summary>
-    /// The name of another cluster whose backups <see cref="BackupRestore"/> may take, as in a rehearsal.
-    /// Default: none, and it takes only backups with the name in <see cref="Cluster"/>.
+    /// The name of another cluster whose backups <see cref="BackupRestore"/> may use, as in a restore
+    /// rehearsal. Default: none, and it uses only backups with the name in <see cref="Cluster"/>.
     /// </summary>
     public string? BackupSourceCluster { get; init; }
 
     /// <summary>
-    /// Whether a journal starts with its messages, reminders and projections paused after <see
-    /// cref="BackupRestore"/> has restored it. One from another cluster's backups always does. Default off.
+    /// Whether a journal starts with its messages, reminders and projections paused after
+    /// <see cref="BackupRestore"/> has restored it. A journal restored from another cluster's backups always
+    /// does. Default off.
     /// </summary>
     public bool BackupRestorePaused { get; init; }
 
     /// <summary>
-    /// What <see cref="BackupRestore"/> does with a journal's erases after the restored moment: <c>repeat</c>
-    /// or <c>undo</c> them. Default: none, and a restore that has such erases is refused.
+    /// What <see cref="BackupRestore"/> does with a journal's erasures after the restored point in time:
+    /// <c>repeat</c> or <c>undo</c> them. Default: none, and a restore that has such erasures is refused.
     /// </summary>
     public string? BackupLaterErases { get; init; }
 
@@ -304,7 +313,10 @@ public sealed record RaftNodeSettings
     /// </summary>
     public int BatchBytesMax { get; init; } = RecordCodec.PayloadBytesMax;
 
-    /// <summary>How far urgent entries may exceed a limit of bytes, which any batch may exceed by its size.</summary>
+    /// <summary>
+    /// The bytes by which urgent entries may exceed a size limit. It is twice the batch size, because any
+    /// batch may already exceed the limit by its own size.
+    /// </summary>
     internal long UrgentReserveBytes => 2L * BatchBytesMax;
 
     /// <summary>The maximum number of unanswered batches per client. Default 64.</summary>

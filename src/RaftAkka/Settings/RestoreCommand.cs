@@ -2,10 +2,12 @@ using RaftAkka.Operations;
 
 namespace RaftAkka.Settings;
 
-/// <summary>The command that restores what a server's settings would, as the operator can type it.</summary>
+/// <summary>
+/// Builds the <c>raftakka restore</c> command line that is equivalent to a server's restore settings.
+/// </summary>
 internal static class RestoreCommand
 {
-    /// <param name="settings">They have the target, with its options, and the moment.</param>
+    /// <param name="settings">Provide the target, with its options, and the point in time to restore.</param>
     /// <param name="group">The group to restore: the server's own, or a sibling.</param>
     public static string For(RaftNodeSettings settings, SiblingGroup group)
     {

@@ -5,16 +5,16 @@ using RaftAkka.Backups;
 namespace RaftAkka.Settings;
 
 /// <summary>
-/// The moment to restore, as a setting or an option has it. People copy it from logs, databases and the names
-/// of backups, so each spelling counts that can mean only one moment.
+/// Parses the point in time to restore, from a setting or an option. People copy it from logs, databases and
+/// backup names, so every unambiguous format is accepted.
 /// </summary>
 internal static partial class RestoreTimes
 {
     public const string Expected =
         "latest, or a time with its zone, such as 2026-03-01T12:00:00Z, or a position from 'backups list'";
 
-    // As HTTP, git, date(1) in three locales, systemd and a browser write a time, after their zone has become
-    // an offset.
+    // The formats of HTTP, git, date(1) in three locales, systemd and browsers, after the zone name has been
+    // replaced by an offset.
     private static readonly string[] WithNames =
     [
         "ddd, d MMM yyyy HH:mm:ss zzz", "ddd MMM d HH:mm:ss yyyy zzz", "ddd MMM d HH:mm:ss zzz yyyy",
@@ -22,7 +22,9 @@ internal static partial class RestoreTimes
         "ddd yyyy-MM-dd HH:mm:ss zzz", "d MMM yyyy, HH:mm:ss zzz",
     ];
 
-    /// <returns>Null if invalid. A time needs its zone, because servers and operators differ.</returns>
+    /// <returns>
+    /// Null if invalid. A time needs a zone, because servers and operators may be in different zones.
+    /// </returns>
     public static RestoreGoal? GoalOf(string text)
     {
         var tidy = Tidy(text);
@@ -32,7 +34,7 @@ internal static partial class RestoreTimes
         return time is { } moment ? new RestoreGoal.Time(moment) : RestoreGoal.Position.Parse(text);
     }
 
-    /// <summary>What is wrong with an invalid text, as a sentence after a space.</summary>
+    /// <summary>A sentence, with a leading space, that says what is wrong with an invalid text.</summary>
     public static string FaultOf(string text) => Spelling().Match(Tidy(text)).Groups switch
     {
         _ when Quotes.NoteOn(text) is not "" and var quoted => quoted,
@@ -78,7 +80,8 @@ internal static partial class RestoreTimes
     private static DateTimeOffset? Parse(string text, string[] formats) => DateTimeOffset.TryParseExact(
         text, formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
 
-    // Names such as CST and IST mean several zones, and POSIX reads UTC+1 as an hour behind.
+    // Other zone names are refused: CST and IST each mean several zones, and POSIX reads UTC+1 as an hour
+    // behind UTC.
     private static string? OffsetOf(string zone) => zone is "Z" or "UTC" or "GMT" ? "+00:00"
         : Offset().Match(zone) is { Success: true, Groups: var parts }
             ? $"{parts["hours"]}:{parts["minutes"].Value.PadLeft(2, '0')}"
@@ -94,7 +97,7 @@ internal static partial class RestoreTimes
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Spelling();
 
-    // Go adds the zone's name to its offset.
+    // Allows a zone name after the offset, as Go writes it.
     [GeneratedRegex("^(?<hours>[-+][0-9]{2}|[-+][0-9](?![0-9]))(:?(?<minutes>[0-9]{2}))?( [A-Z]{3,5})?$")]
     private static partial Regex Offset();
 }

@@ -53,7 +53,7 @@ internal sealed class SettingReader
 
     public IReadOnlyList<string> Mistakes => _mistakes;
 
-    // The search for a similar key is slow, and only the first mistakes are shown.
+    // Whether the next mistake will be shown. Only then is the slow search for a similar key worthwhile.
     private bool IsListed => _mistakes.Count < MessageText.LinesMax;
 
     /// <summary>The name of a key in messages.</summary>
@@ -92,7 +92,7 @@ internal sealed class SettingReader
 
     public string? Text(string key) => ExactText(key)?.Trim();
 
-    /// <summary>A text with the white space at its ends.</summary>
+    /// <summary>A key's text, without trimming its white space.</summary>
     public string? ExactText(string key)
     {
         if (Find(key) is not { } value || IsEmpty(value)) return null;
@@ -186,7 +186,7 @@ internal sealed class SettingReader
         return Wrong(key, $"'{text}'", string.Join(" or ", choices.Select(choice => choice.Word)), defaultValue);
     }
 
-    /// <summary>The texts of a list that are not empty. A single text needs no list.</summary>
+    /// <summary>The non-empty strings of a list. A single string counts as a list with one item.</summary>
     public IReadOnlyList<string> Texts(string key)
     {
         if (Find(key) is not { IsEmpty: false } value) return [];
@@ -207,8 +207,8 @@ internal sealed class SettingReader
     }
 
     /// <summary>
-    /// The seeds that a client takes from <c>servers</c> or <c>members</c>; null if it has its own, or
-    /// there are none.
+    /// The seeds that a client derives from <c>servers</c> or <c>members</c>; null if <c>client.seeds</c> is
+    /// set, or if neither of those is.
     /// </summary>
     public IReadOnlyList<string>? SeedsOfServers()
     {
@@ -325,7 +325,7 @@ internal sealed class SettingReader
 
     private T Missing<T>(string key, string example, T defaultValue)
     {
-        // Text or Items has already reported a value of the wrong type.
+        // If Text or Items has already reported a value of the wrong type, Refuse adds nothing.
         Refuse(key, $"is not set, and has no default. Write, for example, {key} = {example}.");
         return defaultValue;
     }

@@ -201,7 +201,8 @@ internal static class SettingTables
                 + $"({Units.Duration(s.Timeout)}), so a call would end before the client tries a second server. "
                 + "Set it to a tenth.");
 
-    // Zero is the value of off. A person who writes 0 means at once, and would get never.
+    // "off" is stored as zero. A written 0 is refused, because the user means "at once" but would get
+    // "never".
     private static TimeSpan ReadPurgeWithin(SettingReader reader, string key, TimeSpan usual)
     {
         if (reader.Text(key) is "off") return TimeSpan.Zero;

@@ -8,7 +8,9 @@ namespace RaftAkka.Settings;
 /// <param name="Group">Its name.</param>
 /// <param name="Server">Its server on this node.</param>
 /// <param name="DataDirectory">That server's directory.</param>
-/// <param name="NewName">Its cluster's name, if it may take the backups of another; or null.</param>
+/// <param name="NewName">
+/// Its cluster's name, if it may restore another cluster's backups; otherwise null.
+/// </param>
 internal sealed record SiblingGroup(
     GroupName Group, ServerId Server, string DataDirectory, ClusterId? NewName)
 {
@@ -25,8 +27,13 @@ internal sealed record SiblingGroup(
         Choices = RestoreChoices.Of(server.BackupRestorePaused, server.BackupLaterErases),
     };
 
-    /// <summary>A server's settings, with more siblings from among the servers of its node.</summary>
-    /// <remarks>A spare, or a server that awaits its admission, is empty beside a living cluster.</remarks>
+    /// <summary>
+    /// Returns a server's settings with the node's other groups added as siblings, if they use the same
+    /// backup target.
+    /// </summary>
+    /// <remarks>
+    /// Spares and joining servers are left out, because they can be empty while their cluster is alive.
+    /// </remarks>
     public static RaftNodeSettings AddTo(RaftNodeSettings own, IEnumerable<RaftNodeSettings> ofNode)
     {
         if (own.BackupTarget is not { } target) return own;

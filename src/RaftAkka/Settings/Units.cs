@@ -56,7 +56,8 @@ internal static partial class Units
         bytes = 0;
         if (Terms(text.Trim()) is not [var (number, unit)]) return false;
 
-        // 0.1 GiB is rounded down, but 1.500 is no number of bytes.
+        // A fraction of a larger unit is rounded down, as in 0.1 GiB. A fraction of a byte, as in 1.500, is
+        // refused.
         var product = Product(number, BytesOf(unit), long.MaxValue);
         bytes = (long)(product ?? 0);
         return bytes == product || (bytes > 0 && BytesOf(unit) > 1);
@@ -65,7 +66,7 @@ internal static partial class Units
     /// <summary>Reads a whole number, also in JSON's forms <c>5e5</c> and <c>2.0</c>.</summary>
     public static bool TryWhole(string text, out int number)
     {
-        // In much of the world, 500.000 is half a million.
+        // Refuse 500.000, which means half a million in much of the world.
         number = 0;
         return !text.TrimEnd().EndsWith(".000", StringComparison.Ordinal)
             && int.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number);
@@ -132,7 +133,7 @@ internal static partial class Units
             (powerOfTen, powerOfTwo) = (powerOfTen * 1000, powerOfTwo * 1024);
             var small = letter.ToLowerInvariant();
 
-            // Only here the case counts: Mb may mean bits, and KB 1,024 bytes.
+            // Only this form is case-sensitive, because Mb may mean bits, and KB may mean 1,024 bytes.
             if (unit == $"{letter}B" || word == $"{ofTen}byte") return powerOfTen;
             if (word == small || word == $"{small}i" || word == $"{small}ib" || word == $"{ofTwo}byte")
                 return powerOfTwo;
@@ -144,7 +145,7 @@ internal static partial class Units
     [GeneratedRegex($"^(?>{Term})+$")]
     private static partial Regex Sum();
 
-    // TimeSpan.Parse would read 24:00:00 as 24 days.
+    // Used instead of TimeSpan.Parse, which would read 24:00:00 as 24 days.
     [GeneratedRegex(@"^((?<d>[0-9]+)[.:])?(?<h>[0-9]+):(?<m>[0-5]?[0-9]):(?<s>[0-5]?[0-9](\.[0-9]+)?)$")]
     private static partial Regex Clock();
 }
