@@ -106,7 +106,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
         return node.GetChildren().Count();
     }
 
-    /// <summary>The node gets one message for each actor that has stopped.</summary>
+    /// <summary>Stops the children. The node gets one message for each actor that has stopped.</summary>
     /// <param name="isMachineUsed">Whether the state machine may have applied entries.</param>
     public void Stop(bool isMachineUsed)
     {
@@ -114,13 +114,15 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
             _usedMachine = _features.Value.Machine;
         _server.Run(null);
 
-        // In a fixed order, so that a simulation repeats.
+        // Stop them in a fixed order, so that simulations are deterministic.
         var others = node.GetChildren().Except([Server])
             .OrderBy(one => one.Path.Name, StringComparer.Ordinal);
         foreach (var child in others) node.Stop(child);
     }
 
-    /// <summary>Whether the application has given the new actors a used state machine.</summary>
+    /// <summary>
+    /// Whether the application's factory has returned the state machine that the previous actors used.
+    /// </summary>
     public bool ReusesMachine()
     {
         var used = _usedMachine;
@@ -148,7 +150,7 @@ internal sealed class NodeActors(IActorContext node, SnapshotStore snapshots)
         store.Damage = damage;
     }
 
-    /// <summary>Lets the garbage collector have the state machine of a paused node.</summary>
+    /// <summary>Releases the state machine of a paused node for garbage collection.</summary>
     public void DropMachine() => _features = null;
 
     private IActorRef Start(Props props, string name) => node.Watch(node.ActorOf(props, name));

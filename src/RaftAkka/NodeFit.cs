@@ -9,8 +9,9 @@ using RaftAkka.Wire;
 namespace RaftAkka;
 
 /// <summary>
-/// Finds what is missing where an application has started a node's actor itself. Only missing dispatchers and
-/// an open port stop it: a single server also works without a network, for a client in its own process.
+/// Checks the actor system in which an application has started a node's actor itself. Only missing
+/// dispatchers and an unsecured port stop the node. Other problems are warnings, because a single server also
+/// works without a network, for a client in its own process.
 /// </summary>
 internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNodeSettings settings)
 {
@@ -20,7 +21,9 @@ internal sealed class NodeFit(ExtendedActorSystem system, ActorPath node, RaftNo
         "Create the actor system with config.WithFallback(ReferenceConfig.ForNode(settings)), or with "
         + "ReferenceConfig.Default if it has other work. Or let AddRaft of RaftAkka.Hosting create one.";
 
-    /// <summary>Why the node cannot start, with all else that is missing; null if it can.</summary>
+    /// <summary>
+    /// An exception that says why the node cannot start, and lists all other problems; null if it can start.
+    /// </summary>
     public RaftConfigurationException? Refusal()
     {
         var missing = HostSettings.Dispatchers.Where(id => !system.Dispatchers.HasDispatcher(id)).ToList();

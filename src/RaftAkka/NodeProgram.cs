@@ -7,7 +7,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka;
 
-/// <summary>Runs a node without a host, until a signal or the node's own end.</summary>
+/// <summary>Runs a node without a host, until a signal arrives or the node stops by itself.</summary>
 internal static class NodeProgram
 {
     /// <returns>The exit code.</returns>

@@ -5,10 +5,10 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka;
 
-/// <summary>The settings of Akka.Remote that follow from those of a server.</summary>
+/// <summary>Derives the Akka.Remote settings from a server's settings.</summary>
 internal static class NodeRemoting
 {
-    /// <summary>Clients that do not listen get no answer without it.</summary>
+    /// <summary>Without this setting, a client that has no listening port gets no replies.</summary>
     public const string AnswersOnTheirConnections = "akka.remote.use-passive-connections = on";
 
     /// <summary>The default of the clients' setting <c>server-system</c>.</summary>

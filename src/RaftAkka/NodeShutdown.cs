@@ -16,10 +16,15 @@ internal static class NodeShutdown
     /// <summary>The longest time that <see cref="FinishBackupsAsync"/> takes.</summary>
     public static readonly TimeSpan BackupsLimit = BackupStop.Limit + TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The same for <see cref="FinishFilesAsync"/>. It is part of a host's 5 s for a stop.</summary>
+    /// <summary>
+    /// The longest time that <see cref="FinishFilesAsync"/> takes. It counts towards the 5 s that a host
+    /// allows for a stop.
+    /// </summary>
     public static readonly TimeSpan FilesLimit = TimeSpan.FromSeconds(3);
 
-    /// <summary>Never fails. Without an answer, the node has stopped or hangs.</summary>
+    /// <summary>
+    /// Asks the node to complete its backups. Never fails: a node that does not reply has stopped or hangs.
+    /// </summary>
     public static Task FinishBackupsAsync(IActorRef node) =>
         Task.WhenAny(node.Ask(new FinishBackups(), BackupsLimit), node.WatchAsync());
 
@@ -30,7 +35,10 @@ internal static class NodeShutdown
     public static Task FinishFilesAsync(IActorRef node) =>
         Task.WhenAny(ReplaceAndSaveAsync(node), node.WatchAsync());
 
-    /// <summary>For a node without a host. Akka's timeout of the phase limits it, too.</summary>
+    /// <summary>
+    /// Registers a coordinated-shutdown task for a node without a host. Akka's timeout for the phase also
+    /// limits the task.
+    /// </summary>
     public static void Add(ActorSystem system, IActorRef node) => CoordinatedShutdown.Get(system).AddTask(
         CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "raft-finish-backups", async () =>
         {
@@ -56,7 +64,7 @@ internal static class NodeShutdown
     }
 
     // Akka's own transport runs the coordinated shutdown when a TLS handshake fails. With node.conf, the node
-    // serves on, and so must still be able to lead.
+    // keeps running after that, so it must still be able to lead.
     private static bool OutlivesShutdown(ActorSystem system) =>
         !system.Settings.CoordinatedShutdownTerminateActorSystem
         && CoordinatedShutdown.Get(system).ShutdownReason?.GetType().Assembly

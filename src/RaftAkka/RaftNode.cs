@@ -19,14 +19,14 @@ using RaftAkka.Telemetry;
 namespace RaftAkka;
 
 /// <summary>
-/// One server of one Raft group: the actor that starts and supervises all others of the server. Start it as
+/// One server of one Raft group: the actor that starts and supervises the server's other actors. Start it as
 /// <c>/user/GROUP</c>, where peers and clients expect it. It stops after a broken invariant or a disk
-/// failure. After damage to its log it rejoins its cluster under a new identity, if healing is on.
+/// failure. If its log is corrupted and healing is on, it rejoins its cluster under a new identity.
 /// </summary>
 /// <remarks>
-/// It publishes on the event stream: <see cref="RaftNodeReady"/> when it takes part, <see
-/// cref="RaftLeaderChanged"/> when the leader that it knows changes, and <see cref="RaftNodeFailed"/> before it
-/// stops because of an error.
+/// It publishes on the event stream: <see cref="RaftNodeReady"/> when it begins to take part in the cluster,
+/// <see cref="RaftLeaderChanged"/> when the leader that it knows changes, and <see cref="RaftNodeFailed"/>
+/// before it stops because of an error.
 /// </remarks>
 public sealed class RaftNode : UntypedActor
 {
@@ -64,8 +64,8 @@ public sealed class RaftNode : UntypedActor
     /// its state in Akka's coordinated shutdown, so run that before you terminate the actor system.
     /// </summary>
     /// <remarks>
-    /// The actor system needs <see cref="ReferenceConfig.ForNode"/>, or settings of the same effect. At its
-    /// start, the node logs what is missing. Without its dispatchers, it fails.
+    /// The actor system needs <see cref="ReferenceConfig.ForNode"/>, or equivalent settings. At startup, the
+    /// node logs missing settings, and fails if its dispatchers are missing.
     /// </remarks>
     /// <param name="settings">The settings of the server.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
@@ -80,7 +80,8 @@ public sealed class RaftNode : UntypedActor
         settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
         SpareThreads.Start();
 
-        // New parts for each node of these props. With the same incarnation, an empty log would get the id of a lost one.
+        // Create new parts for each node started from these props. If two nodes shared an incarnation, a new
+        // empty log would get the id of a lost log.
         return Akka.Actor.Props.CreateBy(new NodeProducer(
             settings, () => RaftNodeParts.OfProduction(settings, machine) with
             {
@@ -90,14 +91,14 @@ public sealed class RaftNode : UntypedActor
     }
 
     /// <summary>
-    /// Runs a node as the only work of a program without a host. Ctrl-C and SIGTERM stop it in order, with
+    /// Runs a node as the only work of a program without a host. Ctrl-C and SIGTERM stop it gracefully, with
     /// Akka's coordinated shutdown. At the end, the actor system is terminated.
     /// </summary>
     /// <param name="system">An actor system with <see cref="ReferenceConfig.ForNode"/>.</param>
     /// <param name="settings">The settings of the server.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
     /// <param name="cancellationToken">Stops the node, as a signal does.</param>
-    /// <returns>The program's exit code: 0 after such a stop, and 1 if the node has ended before.</returns>
+    /// <returns>The exit code: 0 after a requested stop, and 1 if the node has stopped by itself.</returns>
     /// <exception cref="RaftConfigurationException">
     /// The settings are invalid; the message lists the mistakes.
     /// </exception>
@@ -164,7 +165,7 @@ public sealed class RaftNode : UntypedActor
         }
         catch (InvariantBrokenException broken)
         {
-            FailAndStop(broken);   // The node's own supervisor would restart it.
+            FailAndStop(broken);   // If it were thrown, the supervisor would restart the node.
         }
     }
 

@@ -51,8 +51,9 @@ internal sealed record RaftNodeParts
     public Func<RaftNodeSettings, Props>? Links { get; init; }
 
     /// <summary>
-    /// The props of the actor to which clients connect, for the settings with the present id, the server, the actor that
-    /// sends snapshots, the check of commands, and the memory for long polls.
+    /// Creates the props of the actor to which clients connect. The arguments are the settings with the
+    /// server's current id, the server actor, the actor that sends snapshots, the command validation, and the
+    /// memory share for long polls.
     /// </summary>
     public required Func<RaftNodeSettings, IActorRef, IActorRef, CommandValidation, MemoryShare, Props> Sessions { get; init; }
 
@@ -62,10 +63,12 @@ internal sealed record RaftNodeParts
     /// <inheritdoc cref="ServerStart.Backups"/>
     public IRestoreSource? EarlierBackups { get; init; }
 
-    /// <summary>Remembers where the members are; null if there is no place for that.</summary>
+    /// <summary>Stores the members' addresses; null if there is nowhere to store them.</summary>
     public AddressBook? Addresses { get; init; }
 
-    /// <summary>Remembers whose data the directory holds; null if there is no place for that.</summary>
+    /// <summary>
+    /// Stores the founding id of the directory's data; null if there is nowhere to store it.
+    /// </summary>
     public FoundingNote? FoundingNote { get; init; }
 
     /// <inheritdoc cref="BackupFolderNote"/>
@@ -90,7 +93,7 @@ internal sealed record RaftNodeParts
     /// <summary>The most memory that the server has for a managed state, in bytes; 0 for no limit.</summary>
     public long Capacity { get; init; }
 
-    /// <summary>The plan in which the node claims its memory; null if it shares no heap.</summary>
+    /// <summary>The memory budget from which the node claims its share; null if it shares no heap.</summary>
     public MemoryPlan? Memory { get; init; }
 
     /// <summary>Measures the data directory; null for a disk without limits.</summary>
@@ -108,7 +111,9 @@ internal sealed record RaftNodeParts
     /// <summary>Whether the application has started the node's actor itself, without a host.</summary>
     public bool IsUnhosted { get; init; }
 
-    /// <summary>Gets the node's events. On the event stream they are mixed with those of other groups.</summary>
+    /// <summary>
+    /// Receives only this node's events. The event stream mixes them with other groups' events.
+    /// </summary>
     public IActorRef? Listener { get; init; }
 
     /// <summary>The rules of the protocol.</summary>

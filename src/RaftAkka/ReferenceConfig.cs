@@ -23,8 +23,9 @@ public static class ReferenceConfig
     public static Config Node { get; } = ReferenceFiles.Load("RaftAkka.node.conf").WithFallback(Default);
 
     /// <summary>
-    /// <see cref="Node"/>, and Akka.Remote at a server's address: all that an actor system named
-    /// <c>raftakka</c> needs to run <see cref="RaftNode.Props(RaftNodeSettings, Func{IStateMachine})"/>.
+    /// <see cref="Node"/> plus the Akka.Remote settings for a server's address. This is all that an actor
+    /// system named <c>raftakka</c> needs to run
+    /// <see cref="RaftNode.Props(RaftNodeSettings, Func{IStateMachine})"/>.
     /// </summary>
     /// <param name="settings">The settings of the server.</param>
     /// <exception cref="RaftConfigurationException">

@@ -15,9 +15,10 @@ using RaftAkka.Targets;
 namespace RaftAkka;
 
 /// <summary>
-/// Restores a node's own directory. The download goes into folders of its own while the empty server runs, so
-/// that the server still answers probes, and still hears a living cluster. The files move into place when the
-/// log opens the next time. A crash at any step leaves an empty server, which begins again.
+/// Restores a backup into a node's own data directory. The backup is downloaded into staging folders while
+/// the empty server runs, so the server still answers probes, and still notices a live cluster. The files
+/// move into place the next time the log opens. A crash at any step leaves an empty server, which starts the
+/// restore again.
 /// </summary>
 /// <param name="settings">The node's settings.</param>
 /// <param name="openTarget">Opens its backup target, as <see cref="BackupTargets.At"/> does.</param>
@@ -28,7 +29,8 @@ internal sealed class RestoreAtStart(
 {
     public const string StagingName = "restoring";
 
-    // Nothing interrupts a call on a hung mount. The next start deletes what such a download leaves.
+    // Limits the wait for cleanup, because a call on a hung mount cannot be interrupted. The next start
+    // deletes what such a download leaves behind.
     private static readonly TimeSpan CleanUpMax = TimeSpan.FromSeconds(5);
 
     private readonly Lock _queueing = new();
@@ -50,7 +52,7 @@ internal sealed class RestoreAtStart(
 
     private string Snapshots => Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory);
 
-    // One in each directory, because the snapshots may be on another volume.
+    // The log and the snapshots each have a staging folder, because they may be on different volumes.
     private string StagedLog => Path.Combine(settings.DataDirectory, StagingName);
 
     private string StagedSnapshots => Path.Combine(Snapshots, StagingName);
@@ -113,7 +115,9 @@ internal sealed class RestoreAtStart(
     /// <inheritdoc/>
     public void AwaitCleanUp() => Task.WaitAny([_lastQueued], CleanUpMax);
 
-    /// <summary>Locks the directory for the log, with the adopted data in it if there is some.</summary>
+    /// <summary>
+    /// Locks the data directory for the log, and moves an adopted restore into it, if there is one.
+    /// </summary>
     /// <exception cref="DiskException">The disk failed.</exception>
     public IDisk OpenLog() => Enqueue<IDisk>(() =>
     {
@@ -137,7 +141,8 @@ internal sealed class RestoreAtStart(
     private static Task<T> InBackground<T>(Func<T> work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    // The directory's server may be running. Its log is read only while it is too new for a cheaper proof.
+    // The directory's server may be running. Its log is read only as a last resort, if there is no founding
+    // note or snapshot yet to show that it has data.
     private static bool HasLog(string directory)
     {
         var names = ReadOnlyDisk.NamesIn(directory);
@@ -187,7 +192,8 @@ internal sealed class RestoreAtStart(
         var (directory, isAdopted) = (new RestoreDirectory(log), _isAdopted);
         _isAdopted = false;
 
-        // Without the setting, the marker of an interrupted restore keeps the node from starting.
+        // Clean up an interrupted restore only if raft.backup.restore is set. Otherwise its marker blocks
+        // startup.
         var wasInterrupted = settings.BackupRestore is not null && directory.IsMarked;
         if ((isAdopted || wasInterrupted) && directory.Contents is null)
         {

@@ -10,7 +10,7 @@ using RaftAkka.Targets;
 
 namespace RaftAkka;
 
-/// <summary>Uses a backup target for a server without a cluster. Each call blocks.</summary>
+/// <summary>Accesses a backup target for a server that has no cluster yet. Each call blocks.</summary>
 /// <param name="settings">The server's settings.</param>
 /// <param name="target">The target.</param>
 /// <param name="hasLog">Whether a data directory of this node has entries.</param>
@@ -25,9 +25,10 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public TargetListing List()
     {
-        // A group has a log before it has backups, so the target comes first. Otherwise, a group that begins
-        // in between would look lost. Groups that are alike restore at the same time, and a look at a
-        // directory whose files are moving would fail the listing.
+        // Read the target before the directories: a group has a log before it has backups, so in the other
+        // order a group that starts in between would look lost. Skip siblings that match this group in having
+        // backups. They restore at the same time, and reading a directory whose files are moving would fail
+        // the listing.
         var catalogue = Read(settings.Group);
         SiblingFacts[] siblings =
         [
@@ -39,7 +40,9 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         return new TargetListing(catalogue, siblings);
     }
 
-    /// <summary>Writes the server's data to empty disks. After a failure they have a part of it.</summary>
+    /// <summary>
+    /// Writes the server's data to empty disks. After a failure, the disks may hold partial data.
+    /// </summary>
     public PreparedRestore Restore(
         BackupCatalogue catalogue, LogIdentity identity, IDisk log, IDisk snapshots,
         CancellationToken cancellation)
@@ -61,8 +64,12 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         return new PreparedRestore(string.Join(' ', summary), restored.Source);
     }
 
-    /// <summary>Stores the <see cref="PieceName.RestoredMark"/>, unless the target is another's.</summary>
-    /// <exception cref="HarmlessRefusalException">That failed, but the restore undoes nothing.</exception>
+    /// <summary>
+    /// Stores the <see cref="PieceName.RestoredMark"/>, unless the target belongs to another cluster.
+    /// </summary>
+    /// <exception cref="HarmlessRefusalException">
+    /// The write failed, but the restore undoes no writes.
+    /// </exception>
     public void MarkRestored(RestoreNote restore, IReadOnlyList<string> addresses)
     {
         if (Read(settings.Group) is not { HasSuccessor: false, Head: { LastPiece: { } last } head })
@@ -101,7 +108,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         };
         if (!restore.IsSuperseded) return restore;
 
-        // Otherwise, a time or a position that was left in the settings would undo all writes since.
+        // Refuse, or a time or position left in the settings would undo all writes since the last restore.
         var command = RestoreCommand.For(settings with { BackupRestore = server.Restore }, server);
         throw new UnusableBackupException(
             $"The backups have been restored since {server.Restore}, and have later writes. Set "
@@ -110,8 +117,9 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
     }
 
     /// <summary>
-    /// A group that is restored begins a new history. If its sibling were then refused, and the operator gave
-    /// up, "latest" would lack the writes that this restore has undone.
+    /// Checks that a sibling can be restored before this group's restore begins a new history. If the sibling
+    /// were refused later, and the operator gave up, "latest" would lack the writes that this restore has
+    /// undone.
     /// </summary>
     /// <returns>Where the sibling's restore ends; null if that is unknown.</returns>
     private BackupPosition? RequirePlan(
@@ -132,7 +140,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         }
         catch (Exception refusal) when (refusal is UnusableBackupException or OperationRefusedException)
         {
-            // A sibling that was faster has changed the target, and needs no plan any more.
+            // A sibling that has already been restored has changed the target, and no longer needs a plan.
             if (hasLog(sibling.DataDirectory)) return null;
 
             throw new UnusableBackupException(
@@ -140,7 +148,7 @@ internal sealed class StartBackups(RaftNodeSettings settings, IBackupTarget targ
         }
     }
 
-    // A damaged end needs no mark, because no restore takes it.
+    // A corrupted last piece needs no mark, because no restore uses it.
     private bool AdmitsSuccessor(BackupHistory head, IReadOnlyList<string> addresses) =>
         HistoryEnd.Read(target, head, CancellationToken.None) is { Piece: var piece }
         && piece.Name == head.LastPiece && piece.AdmitsSuccessorAt(addresses);
