@@ -5,7 +5,7 @@ using RaftAkka.AkkaInternals;
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// Creates an <see cref="BlockingPinnedDispatcher"/> for each actor that uses it; named in <c>reference.conf</c>.
+/// Creates a <see cref="BlockingPinnedDispatcher"/> for each actor that uses it; named in <c>reference.conf</c>.
 /// </summary>
 internal sealed class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : MessageDispatcherConfigurator(config, prerequisites)
@@ -19,10 +19,10 @@ internal sealed class BlockingPinnedDispatcherConfigurator(Config config, IDispa
 /// after every message would spin each time and take CPU time from the threads that it waits for.
 /// </summary>
 /// <remarks>
-/// With <c>drains-run-queue = on</c> the thread also runs the actors of a <see cref="CallerRunsDispatcher"/> to
-/// which this actor sends messages, after the actor itself. Only for an actor that sends its messages as the
-/// last step of handling one, with <c>throughput = 1</c>. With an <c>idle-timeout</c>, the actor has a
-/// thread only while it has work.
+/// With <c>drains-run-queue = on</c>, the thread also runs the <see cref="CallerRunsDispatcher"/> actors that
+/// this actor has sent messages to, once this actor has finished. Use that only with <c>throughput = 1</c>,
+/// for an actor whose last step in handling a message is to send. With an <c>idle-timeout</c>, the actor has
+/// a thread only while it has work.
 /// </remarks>
 internal sealed class BlockingPinnedDispatcher : DispatcherBase
 {
@@ -75,7 +75,8 @@ internal sealed class BlockingPinnedDispatcher : DispatcherBase
         }
         catch (OutOfMemoryException)
         {
-            // The process lacks threads or file descriptors. Akka schedules a waiting mailbox only once.
+            // The process is out of threads or file descriptors. Retry here, because Akka will not schedule
+            // the waiting mailbox again.
             Configurator.Prerequisites.Scheduler.RunAfter(StartRetryDelay, StartThread);
         }
     }
@@ -84,16 +85,15 @@ internal sealed class BlockingPinnedDispatcher : DispatcherBase
     {
         while (NextMailbox() is { } mailbox)
         {
-            // Off by default: an actor in this thread's run queue cannot run anywhere else until the current
-            // message is handled, and this thread may read a file or wait for the disk. In time, all of
-            // remoting would wait.
+            // The run queue is off by default. An actor in it cannot run anywhere else until the current
+            // message is handled, which may involve disk I/O. Eventually all of remoting would be waiting.
             var runQueue = _drainsRunQueue ? RunQueue.TryEnter() : null;
             Run(mailbox);
             runQueue?.Drain();
         }
     }
 
-    // Reports an exception, as Akka's own dispatchers do: it ends neither the thread nor the process.
+    // Like Akka's own dispatchers, reports an exception instead of letting it end the thread or the process.
     private void Run(IRunnable mailbox)
     {
         try

@@ -2,8 +2,9 @@ namespace RaftAkka.Dispatch;
 
 /// <summary>
 /// Decides whether a thread spins briefly for the next packet before it sleeps. Waking a halted core takes
-/// longer than handling a message, but polling only pays off if the packet comes. So it needs a long series
-/// of short pauses, which the few packets of a single request never produce. Threads may race for the score,
+/// longer than handling a message, but polling only pays off if the packet comes. So polling starts only
+/// after a long series of short gaps between packets, which a single request never produces. The score is not
+/// synchronized, because a lost update only shifts the decision by one packet.
 /// because a lost update only moves the decision by one packet.
 /// </summary>
 internal sealed class BusyPolling

@@ -28,7 +28,7 @@ internal sealed class CallerRunsDispatcherConfigurator : MessageDispatcherConfig
 /// </remarks>
 internal class CallerRunsDispatcher : DispatcherBase
 {
-    /// <summary>The dispatcher of the server, its client sessions and a client.</summary>
+    /// <summary>The id of the dispatcher for the server, client session and client actors.</summary>
     public const string Name = "raft.dispatcher";
 
     /// <summary>The dispatcher of the state machine.</summary>

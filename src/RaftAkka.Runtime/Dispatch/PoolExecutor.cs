@@ -8,7 +8,7 @@ namespace RaftAkka.Dispatch;
 
 /// <summary>
 /// Creates a dispatcher's <see cref="PoolExecutor"/>; named in <c>reference.conf</c>. If the application has
-/// given Akka's default dispatcher another executor, the dispatcher inherits that one, as any other does.
+/// configured another executor for Akka's default dispatcher, uses that executor, like any other dispatcher.
 /// </summary>
 internal sealed class PoolExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorConfiguratorBase(config, prerequisites)
@@ -30,8 +30,9 @@ internal sealed class PoolExecutor(string id) : ExecutorService(id)
     private static readonly ConditionalWeakTable<IMessageQueue, object?> Followers = [];
 
     /// <summary>
-    /// From now on, the calling actor may also run on the socket's thread that has sent it a message. It may
-    /// still block: it has no <see cref="RunQueue"/> there, so the actors that it tells run elsewhere.
+    /// Allows the calling actor to run on the socket thread that sent it a message. The actor may still
+    /// block: that thread has no <see cref="RunQueue"/> at the time, so the actors that it tells run on other
+    /// threads.
     /// </summary>
     public static void LetCurrentActorFollow() => Followers.TryAdd(CurrentActor.Queue!, null);
 

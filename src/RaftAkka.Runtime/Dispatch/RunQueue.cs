@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Akka.Dispatch;
-// Work that exceeds one thread's limits goes to the pool: here the actors meet .NET's threads.
+// This class may use the real thread pool, which takes the work that exceeds one thread's limits.
 #pragma warning disable RS0030
 
 namespace RaftAkka.Dispatch;
@@ -8,8 +8,8 @@ namespace RaftAkka.Dispatch;
 /// <summary>
 /// The work items that one thread runs one after another: the mailboxes of the actors to which the previous
 /// items sent messages. So the thread that notices incoming data on a socket also handles and answers it.
-/// Waking another thread for each step takes about a hundred times as long as most steps, and on few cores it
-/// is also most of the work.
+/// Waking another thread for each step would take about a hundred times as long as most steps do, and on a
+/// machine with few cores it would use most of the CPU time.
 /// </summary>
 /// <remarks>
 /// A thread calls <see cref="TryEnter"/> first and <see cref="Drain"/> last, which runs the items: an item
@@ -43,8 +43,9 @@ internal sealed class RunQueue
     public static RunQueue? Current => _current is { _isDraining: true } queue ? queue : null;
 
     /// <summary>
-    /// Whether this is a thread of the pool, and no other work waits for one. It then saves time by running
-    /// actors itself. Under load, their messages form larger batches in the pool's queue.
+    /// Whether this is a thread-pool thread and the pool has no queued work. If so, running actors inline
+    /// saves time. Under load it is better to queue them on the pool, where their messages form larger
+    /// batches.
     /// </summary>
     public static bool IsPoolIdle => Thread.CurrentThread.IsThreadPoolThread
         && SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default
@@ -121,7 +122,7 @@ internal sealed class RunQueue
 
     private void Flush()
     {
-        // By index: a buffer whose flush fails may send messages to actors, but adds no buffer to the list.
+        // A failed flush may send messages to actors, but it never adds a buffer to _outputs.
         for (var i = 0; i < _outputs.Count; i++) _outputs[i].Flush();
         _outputs.Clear();
     }

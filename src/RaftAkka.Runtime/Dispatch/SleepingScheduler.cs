@@ -8,16 +8,16 @@ namespace RaftAkka.Dispatch;
 
 /// <summary>
 /// The scheduler of the actor systems that only RaftAkka uses. Its thread sleeps until the next timer is due.
-/// Akka's own wakes several threads at each tick of 10 ms, which is most of an idle server's CPU time.
+/// Akka's scheduler wakes several threads every 10 ms, which would be most of an idle server's CPU time.
 /// </summary>
 /// <remarks>
-/// As with Akka's, the end of the actor system runs the remaining timers once. But a repeating timer survives
-/// an exception, skips the times that it missed, and may begin late to share its wake-ups with others.
-/// <see cref="ApplicationScheduler"/> has Akka's rules.
+/// Like Akka's scheduler, it runs the remaining timers once when the actor system terminates. Unlike in Akka,
+/// a repeating timer survives an exception, skips missed runs, and may start late to share its wake-ups with
+/// other timers. <see cref="ApplicationScheduler"/> follows Akka's rules instead.
 /// </remarks>
 internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTimeProvider, IDisposable
 {
-    // Akka.Remote's checks and heartbeats, and our checks of files, repeat at multiples of this time.
+    // Akka.Remote's checks and heartbeats, and RaftAkka's file checks, repeat at multiples of this interval.
     private static readonly TimeSpan SharedPhase = TimeSpan.FromMilliseconds(500);
 
     private readonly HashedWheelTimerScheduler _clocks;
@@ -27,8 +27,8 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
     public SleepingScheduler(Config config, ILoggingAdapter log)
         : base(config, log)
     {
-        // It never gets a timer, so it never starts. It checks the settings, and reads the clocks that
-        // Akka shares among all actor systems of a process.
+        // Akka's scheduler is used only to validate the settings and to read the clocks that Akka shares
+        // among all actor systems of a process. It never gets a timer, so it never starts.
         _clocks = new HashedWheelTimerScheduler(config, log);
         _timers = new TimerThread(
             _clocks, config.GetTimeSpan("akka.scheduler.tick-duration"), log,
@@ -45,7 +45,10 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
 
     protected override DateTimeOffset TimeNow => DateTimeOffset.UtcNow;
 
-    /// <summary>The time of a timer's first run. Only one that repeats slowly is moved.</summary>
+    /// <summary>
+    /// The time of a timer's first run. If the timer repeats at <c>SharedPhase</c> or slower, the time is
+    /// rounded up to a multiple of it, so that such timers share wake-ups.
+    /// </summary>
     public static TimeSpan FirstRun(TimeSpan due, TimeSpan? interval) => interval >= SharedPhase
         ? new TimeSpan((due.Ticks + SharedPhase.Ticks - 1) / SharedPhase.Ticks * SharedPhase.Ticks)
         : due;
@@ -64,9 +67,9 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
         _timers.Add(FirstRun(due, interval), interval > max ? max : interval, action, cancelable);
     }
 
-    // Like a socket's thread, this one runs the actors that never block. Otherwise each heartbeat wakes a
-    // second thread, which wakes this one again to set the next timer. But a server whose pool is starved
-    // must fall silent; see StandbyThreads.
+    // Runs non-blocking actors on the timer thread, as a socket thread does. Otherwise each heartbeat would
+    // wake a second thread, which would wake this one again to set the next timer. It does so only while the
+    // pool is idle, because a server whose pool is starved must stop responding; see StandbyThreads.
     protected override void Deliver(ICanTell receiver, object message, IActorRef sender)
     {
         var actors = WaitingOnPool() == 0 ? RunQueue.TryEnter() : null;

@@ -14,8 +14,8 @@ namespace RaftAkka.Dispatch;
 /// <c>await</c> would stop Raft, too.
 /// </summary>
 /// <remarks>
-/// One thread is always free of work that may block. If no further thread can start for that, such work goes
-/// to the pool. Like .NET's own, the threads last as long as the process.
+/// At least one thread never runs work that may block. If that would need another thread and none can start,
+/// the work goes to the pool. Like .NET's own socket threads, these live as long as the process.
 /// </remarks>
 /// <param name="set">The epoll set.</param>
 /// <param name="threadsMax">The maximum number of threads.</param>
@@ -52,8 +52,8 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     {
         get
         {
-            // In an application, the main work runs on the pool. In our own executables, these threads do all
-            // of it.
+            // One reader is enough in an application, where most work runs on the pool. In RaftAkka's own
+            // executables, these threads do all the work.
             var readers = OwnProcess.IsDeclared ? Math.Max(1, Environment.ProcessorCount / 2) : 1;
             lock (Creating)
             {
@@ -64,8 +64,9 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     }
 
     /// <summary>
-    /// Whether the caller runs on one of these threads. It then receives only once for each event, so that a
-    /// flooded socket cannot starve the others. Any other thread also reads what has arrived meanwhile.
+    /// Whether the caller runs on a socket thread. If so, the caller receives only once per epoll event, so
+    /// that a flooded socket cannot starve the others. On any other thread it also reads what has arrived
+    /// meanwhile.
     /// </summary>
     public static bool IsCurrent => _current is not null;
 
@@ -82,7 +83,7 @@ internal sealed class SocketThreads(Epoll set, int threadsMax)
     /// Runs work that may block on this thread, after its current callback. By then the socket is armed
     /// again, and no actor is left in the <see cref="RunQueue"/>.
     /// </summary>
-    /// <returns>False outside of a callback on these threads, and if other work already follows it.</returns>
+    /// <returns>False if not called from a socket callback, or if other work is already scheduled.</returns>
     public static bool TryFollow(IThreadPoolWorkItem work) => _current?.TryFollow(work) == true;
 
     /// <summary>Turns busy polling off permanently, because this process is more than a client.</summary>

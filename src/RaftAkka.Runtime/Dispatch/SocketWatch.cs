@@ -47,7 +47,9 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
 
     public SocketWork Work { get; set; }
 
-    /// <returns>Null if .NET has to wait for the socket; see <see cref="SocketThreads.Shared"/>.</returns>
+    /// <returns>
+    /// Null if <see cref="SocketThreads.Shared"/> is null, so the caller must use .NET's asynchronous I/O.
+    /// </returns>
     public static SocketWatch? TryCreate(Socket socket) =>
         SocketThreads.Shared is { } threads ? new SocketWatch(socket, threads) : null;
 
@@ -61,7 +63,7 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
         }
         catch (ObjectDisposedException)
         {
-            // Its owner is about to close this watch.
+            // The socket's owner has disposed it, and is about to close this watch.
         }
 
         error = SocketError.OperationAborted;
@@ -90,7 +92,9 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
         }
     }
 
-    /// <summary>Calls back, never inside this call, once the socket is ready or this watch closed.</summary>
+    /// <summary>
+    /// Runs the callback once the socket is ready or this watch is closed, but never inline.
+    /// </summary>
     public void When(Readiness wanted, Action callback)
     {
         lock (_gate)
@@ -117,7 +121,7 @@ internal sealed class SocketWatch(Socket socket, SocketThreads threads)
         }
     }
 
-    /// <summary>Takes the callbacks that an event is for.</summary>
+    /// <summary>Removes and returns the callbacks that an epoll event triggers.</summary>
     public (Action? OnReadable, Action? OnWritable) Take(Readiness ready)
     {
         lock (_gate)

@@ -1,12 +1,12 @@
-// Work for which no thread stands by goes to .NET's pool.
+// This class may use the real thread pool, which takes the work when no standby thread is free.
 #pragma warning disable RS0030
 
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// A few threads that the clients and servers of a process use before .NET's thread pool. A thread of the
-/// pool spins after each work item, which costs more system calls than a write takes on three servers, and
-/// only a setting of the whole process turns that off. These threads sleep at once.
+/// A few threads that the clients and servers of a process use in preference to .NET's thread pool. A pool
+/// thread spins after each work item, which costs more system calls than a whole write on three servers, and
+/// only a process-wide setting turns that off. These threads sleep without spinning.
 /// </summary>
 /// <remarks>
 /// There is no queue: work goes to an idle thread, or else to the pool. So work that blocks delays no other.
@@ -32,10 +32,10 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         if (!TryRun(work)) PoolWork.Shared.Run(work);
     }
 
-    /// <summary>Runs actors, but only while the pool is idle.</summary>
+    /// <summary>Runs actors on a standby thread if the pool is idle, and otherwise on the pool.</summary>
     /// <remarks>
-    /// A busy pool is awake anyway. And a server whose pool is starved must fall silent: its state machine
-    /// does not run, so the others have to elect a leader, and its clients have to leave.
+    /// A busy pool is awake anyway. Also, a server whose pool is starved must stop responding: its state
+    /// machine cannot run, so the other servers must elect a new leader and its clients must switch servers.
     /// </remarks>
     public void RunIfPoolIsIdle(IThreadPoolWorkItem work)
     {
@@ -50,7 +50,7 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
         var mayStart = false;
         lock (_gate)
         {
-            // The latest one, so that the others can reach their timeout.
+            // Take the most recently used worker, so that the others can reach their idle timeout.
             if (_idle.Count > 0)
             {
                 idle = _idle[^1];

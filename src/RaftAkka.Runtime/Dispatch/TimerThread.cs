@@ -6,17 +6,19 @@ using Akka.Event;
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// Runs a scheduler's timers, and sleeps until the next one is due. A timer runs at the first tick from its
-/// time on, so that close timers share a wake-up.
+/// Runs a scheduler's timers, and sleeps until the next one is due. Due times are rounded up to a tick, so
+/// that timers that are close together share a wake-up.
 /// </summary>
-/// <param name="clock">The clock of the timers' times.</param>
+/// <param name="clock">The clock that due times refer to.</param>
 /// <param name="tick">The time between two ticks.</param>
 /// <param name="log">Gets the exceptions of actions.</param>
 /// <param name="onEnd">Gets the remaining timers after <see cref="Stop"/>, on the timers' thread.</param>
 internal sealed class TimerThread(
     ITimeProvider clock, TimeSpan tick, ILoggingAdapter log, Action<List<Action>> onEnd)
 {
-    /// <summary>A longer delay has the same effect, and could overflow a timer's time.</summary>
+    /// <summary>
+    /// The cap on delays. A longer delay would be no different, but could overflow the due time.
+    /// </summary>
     public static readonly TimeSpan DelayMax = TimeSpan.FromDays(100 * 365);
 
     private static readonly TimeSpan SleepMax = TimeSpan.FromHours(1);
@@ -30,7 +32,7 @@ internal sealed class TimerThread(
     private TimeSpan _sleepsUntil;   // Zero while the thread is awake.
     private bool _isStopped;
 
-    /// <summary>Whether the caller runs on such a thread, where a wait would stall all timers.</summary>
+    /// <summary>Whether the caller runs on a timer thread, where blocking would stall all timers.</summary>
     public static bool IsCurrent => _isCurrent;
 
     /// <summary>Whether all actions see the culture and the other async locals of the first caller.</summary>
@@ -52,7 +54,7 @@ internal sealed class TimerThread(
         }
     }
 
-    /// <summary>Lets the running action set its next time, also after <see cref="Stop"/>.</summary>
+    /// <summary>Lets the running action schedule its next run, even after <see cref="Stop"/>.</summary>
     public void Repeat(TimeSpan due, Action action, ICancelable? cancelable)
     {
         lock (_changing) _timers.Add(due, interval: null, action, cancelable);
@@ -71,7 +73,8 @@ internal sealed class TimerThread(
         return _thread is null || (Thread.CurrentThread != _thread && _thread.Join(timeout));
     }
 
-    // Not in the constructor: Akka does not dispose the scheduler of an actor system that it cannot create.
+    // The thread starts with the first timer, not in the constructor, because Akka does not dispose the
+    // scheduler if it fails to create the actor system.
     private Thread StartThread()
     {
         var thread = new Thread(RunTimers) { IsBackground = true, Name = "raft-timers" };

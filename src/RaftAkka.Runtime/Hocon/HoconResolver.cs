@@ -4,8 +4,8 @@ using Akka.Configuration.Hocon;
 namespace RaftAkka.Hocon;
 
 /// <summary>
-/// Resolves substitutions, concatenations and repeated keys. Evaluating a value yields a text, a list or a
-/// section, and leaves their contents for later, so a section can refer to its own keys.
+/// Resolves substitutions, concatenations and repeated keys. Evaluating a value yields a string, a list or a
+/// section (a HOCON object). Its contents are evaluated lazily, so a section can refer to its own keys.
 /// </summary>
 internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> variable)
 {
@@ -81,7 +81,7 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
         return merged.Count == 0 ? null : Merge([.. merged]);
     }
 
-    // A definition that needs its own key sees only the definitions before it.
+    // A definition that refers to its own key sees only the definitions before it.
     private List<HoconSyntax> VisibleDefinitions(Layers section, string key)
     {
         var definitions = new List<HoconSyntax>();
@@ -175,7 +175,9 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
     private static HoconException TooLarge(HoconSyntax value) =>
         new(value.Origin, "Substitutions multiply the settings beyond the limit. Use fewer of them.");
 
-    /// <summary>An evaluated section: the written sections that it merges, the oldest first.</summary>
+    /// <summary>
+    /// An evaluated section: the sections from the source that merge into it, oldest first.
+    /// </summary>
     private sealed record Layers(HoconOrigin Origin, IReadOnlyList<SectionSyntax> Sections)
         : HoconSyntax(Origin);
 }

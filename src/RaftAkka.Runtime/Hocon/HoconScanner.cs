@@ -3,13 +3,13 @@ using System.Text;
 
 namespace RaftAkka.Hocon;
 
-/// <summary>Reads the tokens of one file: white space, comments, signs, texts and paths.</summary>
+/// <summary>Reads the tokens of one file: white space, comments, punctuation, strings and paths.</summary>
 internal sealed class HoconScanner(string file, string text)
 {
     /// <summary>The value of <see cref="Next"/> at the end of the file.</summary>
     public const char End = '\0';
 
-    // Deviation: the specification also reserves '+', but files for Akka.NET have it in unquoted texts.
+    // Deviation: the specification also reserves '+', but Akka.NET configurations use it in unquoted strings.
     private const string Reserved = "$\"{}[]:=,#`^?!@*&\\";
 
     private int _at;
@@ -17,7 +17,10 @@ internal sealed class HoconScanner(string file, string text)
 
     public HoconOrigin Origin => new(file, _line);
 
-    /// <summary>The next character. Comments skip this check, so they may be in a legacy encoding.</summary>
+    /// <summary>
+    /// The next character, which must be valid UTF-8. Comments are not checked, so they may use a legacy
+    /// encoding.
+    /// </summary>
     public char Next => _at == text.Length ? End
         : text[_at] is not ('\0' or '\uFFFD') ? text[_at]
         : throw Mistake("This line is not UTF-8 text. Save the whole file as UTF-8.");
@@ -27,7 +30,8 @@ internal sealed class HoconScanner(string file, string text)
     public bool IsAtUnquoted => Next is not (End or '\n') && !IsSpace(Next)
         && !Reserved.Contains(Next, StringComparison.Ordinal) && !IsAt("//") && !IsAt("+=");
 
-    // An editor shows a line break where HOCON has only a space, so any mistake may follow from it.
+    // Every error mentions a lone CR, which may be its cause: editors show a line break, but HOCON sees a
+    // space.
     public HoconException Mistake(string message) => new(
         Origin,
         text.AsSpan().Count('\r') > text.AsSpan().Count("\r\n")
@@ -94,7 +98,7 @@ internal sealed class HoconScanner(string file, string text)
         return result.ToString();
     }
 
-    /// <summary>Takes keys with dots between them, and the white space around the whole path.</summary>
+    /// <summary>Consumes a dot-separated key path, and the white space around it.</summary>
     public string[] KeyPath()
     {
         Space();

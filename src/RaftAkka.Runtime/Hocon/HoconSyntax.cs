@@ -7,10 +7,10 @@ internal abstract record HoconSyntax(HoconOrigin Origin)
     public bool IsEvaluating { get; set; }
 }
 
-/// <summary>A string, number or boolean. The text of <c>null</c> is null.</summary>
+/// <summary>A string, number or boolean. For the literal <c>null</c>, <c>Text</c> is null.</summary>
 internal sealed record TextSyntax(HoconOrigin Origin, string? Text) : HoconSyntax(Origin)
 {
-    /// <summary>Whether this is unquoted white space, which only counts between texts.</summary>
+    /// <summary>Whether this is unquoted white space, which is significant only between strings.</summary>
     public bool IsSpace { get; init; }
 
     /// <summary>Whether an optional substitution in it had no value.</summary>
@@ -23,7 +23,9 @@ internal sealed record ListSyntax(HoconOrigin Origin, IReadOnlyList<HoconSyntax>
 internal sealed record ConcatenationSyntax(HoconOrigin Origin, IReadOnlyList<HoconSyntax> Parts)
     : HoconSyntax(Origin);
 
-/// <summary><c>${path}</c> or <c>${?path}</c>. The scope is the section that includes its file.</summary>
+/// <summary>
+/// <c>${path}</c> or <c>${?path}</c>. In an included file, <c>Scope</c> is the path of the including section.
+/// </summary>
 internal sealed record SubstitutionSyntax(HoconOrigin Origin, string[] Path, string[] Scope, bool IsOptional)
     : HoconSyntax(Origin);
 

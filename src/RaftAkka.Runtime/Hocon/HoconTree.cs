@@ -6,7 +6,8 @@ namespace RaftAkka.Hocon;
 internal static class HoconTree
 {
     /// <summary>
-    /// A text. Only <see cref="ExactText"/> returns a secret in it, so that Akka prints and logs none.
+    /// Creates a string value whose secrets are masked, so that Akka cannot print or log them. Only
+    /// <see cref="ExactText"/> returns the unmasked string.
     /// </summary>
     public static HoconValue FromText(string? text, HoconOrigin? origin = null, bool lacksPart = false) =>
         Holding(new LocatedText
@@ -17,7 +18,7 @@ internal static class HoconTree
             LacksPart = lacksPart,
         });
 
-    /// <summary>Whether a text was joined with an optional substitution that has no value.</summary>
+    /// <summary>Whether a string was concatenated with an optional substitution that has no value.</summary>
     public static bool LacksPart(HoconValue value) => value.Values is [LocatedText { LacksPart: true }];
 
     public static HoconValue FromItems(IEnumerable<HoconValue> items, HoconOrigin? origin = null)
@@ -34,7 +35,7 @@ internal static class HoconTree
     public static ICollection<string> UnsetKeysOf(HoconValue section) =>
         section.Values is [LocatedSection located] ? located.UnsetKeys : [];
 
-    /// <summary>A section with values at paths, whose keys have dots between them.</summary>
+    /// <summary>Builds a section from values and their dot-separated paths.</summary>
     public static HoconValue FromPaths(IEnumerable<(string Path, HoconValue Value)> values)
     {
         var root = EmptySection();
@@ -59,7 +60,9 @@ internal static class HoconTree
         : value.GetObject() is not { } section ? [(path, value)]
         : section.Items.SelectMany(field => Leaves(field.Value, $"{path}.{HoconWriter.Word(field.Key)}"));
 
-    /// <summary>A text as written. Akka's own method trims it, and reads the text "null" as null.</summary>
+    /// <summary>
+    /// A string exactly as written. Akka's <c>GetString</c> trims it, and reads "null" as null.
+    /// </summary>
     public static string? ExactText(HoconValue value) =>
         value.Values is [LocatedText text] ? text.Exact : value.GetString();
 
@@ -71,7 +74,7 @@ internal static class HoconTree
         _ => null,
     };
 
-    /// <summary>The end of a message about a value: its file and line, if it has them.</summary>
+    /// <summary>A suffix for error messages: the value's file and line, if known.</summary>
     public static string Where(HoconValue? value) => OriginOf(value) is { } origin ? $" ({origin})" : "";
 
     /// <summary>Describes a value in a message.</summary>

@@ -25,12 +25,12 @@ internal sealed partial class Epoll(SafeFileHandle set)
     private static readonly int IdAt =
         RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.X86 ? 4 : 8;
 
-    /// <returns>Null on other systems, and without a free file descriptor.</returns>
+    /// <returns>Null on systems other than Linux, or if no file descriptor is available.</returns>
     public static Epoll? TryCreate() => OperatingSystem.IsLinux() && Create(CloseOnExec) is >= 0 and var set
         ? new Epoll(new SafeFileHandle(set, ownsHandle: true))
         : null;
 
-    /// <summary>Asks for one event of a socket. It replaces the earlier request.</summary>
+    /// <summary>Arms a socket for one event, replacing any earlier registration.</summary>
     /// <returns>False if the socket is closed, or the kernel has no memory for it.</returns>
     public bool TryArm(SafeHandle socket, Readiness wanted, long id)
     {
@@ -49,7 +49,7 @@ internal sealed partial class Epoll(SafeFileHandle set)
         }
     }
 
-    /// <summary>Takes one event. A broken connection is ready for everything.</summary>
+    /// <summary>Takes one event. A broken connection is reported as both readable and writable.</summary>
     /// <param name="waits">Whether to sleep until there is one. A signal also ends the sleep.</param>
     /// <param name="id">The id that was given to <see cref="TryArm"/>.</param>
     public Readiness Take(bool waits, out long id)
