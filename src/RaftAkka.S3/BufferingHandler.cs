@@ -3,8 +3,8 @@ using System.Net;
 namespace RaftAkka.S3;
 
 /// <summary>
-/// Receives a whole answer, unless it is an object's content, and tells the <see cref="SilenceWatch"/> of the
-/// call whenever bytes move in either direction.
+/// Buffers each HTTP response, unless it is an object's content. Reports progress to the call's
+/// <see cref="SilenceWatch"/> whenever bytes are sent or received.
 /// </summary>
 internal sealed class BufferingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
@@ -15,7 +15,7 @@ internal sealed class BufferingHandler(HttpMessageHandler inner) : DelegatingHan
         (SilenceWatch.Current ?? new SilenceWatch(Timeout.InfiniteTimeSpan))
             .RunAsync((onProgress, token) => ExchangeAsync(request, onProgress, token), cancellationToken);
 
-    // The SDK names this operation in the query.
+    // The AWS SDK puts the name of this operation in the query string.
     private static bool AsksForObject(HttpRequestMessage request) =>
         request.RequestUri!.Query == "?x-id=GetObject";
 

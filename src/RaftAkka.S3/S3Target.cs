@@ -3,7 +3,7 @@ using RaftAkka.Targets;
 
 namespace RaftAkka.S3;
 
-/// <summary>The keys of a bucket that begin with a prefix, as a backup target.</summary>
+/// <summary>A backup target that consists of the objects under a key prefix in an S3 bucket.</summary>
 internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
 {
     /// <summary>The constructor that <see cref="BackupTargets"/> calls.</summary>
@@ -12,7 +12,7 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     {
     }
 
-    /// <summary>The same for a restore, which waits while the service is busy.</summary>
+    /// <summary>The constructor for a restore, whose calls wait while the service is busy.</summary>
     public S3Target(S3Address address, Action<string> onBusy)
         : this(address, new S3Calls(address, () => S3Clients.For(address))
         {
@@ -21,7 +21,9 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     {
     }
 
-    /// <summary>S3 does not tell whether an upload's process lives, so its age decides.</summary>
+    /// <summary>
+    /// The age at which an upload counts as abandoned. S3 cannot tell if its writer is alive.
+    /// </summary>
     public TimeSpan AbandonedAfter { get; init; } = TimeSpan.FromDays(1);
 
     /// <inheritdoc/>
@@ -60,7 +62,7 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
     /// <inheritdoc/>
     public void DeleteAbandoned(string folder, CancellationToken cancellation)
     {
-        // One page has a thousand uploads, and the next call takes any others.
+        // Read only the first page, of up to a thousand uploads. The next call handles any others.
         var prefix = PrefixOf(folder);
         var page = calls.Run(
             "list uploads", (s3, token) => s3.ListMultipartUploadsAsync(address.Bucket, prefix, token),
@@ -84,11 +86,11 @@ internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
         }
         catch (BackupTargetException missing) when (missing.IsNotFound)
         {
-            // Another server was faster.
+            // Another server has already removed it.
         }
     }
 
-    // SeaweedFS only tells the times of the parts.
+    // SeaweedFS does not report when an upload began, so fall back to the time of its oldest part.
     private DateTime? StartOf(MultipartUpload upload, CancellationToken cancellation) =>
         upload.Initiated ?? calls.Run(
             $"list the parts of {upload.Key}",

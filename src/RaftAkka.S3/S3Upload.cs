@@ -6,8 +6,8 @@ using RaftAkka.Targets;
 namespace RaftAkka.S3;
 
 /// <summary>
-/// An object that is being written to S3. A small one is one request. A large one is a multipart upload, of
-/// which one part is in memory.
+/// An object that is being written to S3. A small object is sent in one request. A large one uses a multipart
+/// upload, and keeps only the current part in memory.
 /// </summary>
 internal sealed class S3Upload(S3Calls calls, S3Address address, string key, CancellationToken cancellation)
     : IUpload
@@ -33,9 +33,9 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
         address.Encryption is { } method ? ServerSideEncryptionMethod.FindValue(method) : null;
 
     /// <summary>
-    /// Cloudflare R2 requires parts of equal size, and S3 allows at most 10,000 parts. So 9,000 equal parts
-    /// hold at least nine times the compressed state. The remaining parts only grow if a backup is larger
-    /// still.
+    /// The size of the next part. Cloudflare R2 requires parts of equal size, and S3 allows at most 10,000
+    /// parts. So the first 9,000 parts are equal, and hold at least nine times the compressed state. Only a
+    /// backup that is larger still gets growing parts after those.
     /// </summary>
     public static int BytesOfPart(int earlierParts, long storedBytes)
     {
@@ -73,7 +73,8 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
         }
         catch (BackupTargetException)
         {
-            // If only the answer was lost, the upload is gone, and the server refuses the repeated request.
+            // The object may be stored anyway: if only the response was lost, the upload no longer exists, so
+            // S3 rejects the retry.
             if (!IsStored()) throw;
         }
 
@@ -116,7 +117,8 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
             token),
         cancellation);
 
-    // The parts inherit the encryption, and S3 refuses a part that names it.
+    // Only this request specifies the encryption. The parts inherit it, and S3 rejects a part that specifies
+    // it.
     private string Initiate() => calls.Run(
         $"begin {key}",
         (s3, token) => s3.InitiateMultipartUploadAsync(
@@ -161,7 +163,8 @@ internal sealed class S3Upload(S3Calls calls, S3Address address, string key, Can
             new() { BucketName = address.Bucket, Key = key, UploadId = _uploadId, PartETags = _sent }, token),
         cancellation);
 
-    // The mark tells this upload's object from an earlier one, and from another writer's.
+    // The random mark in the metadata distinguishes this upload's object from an earlier one or another
+    // writer's.
     private bool IsStored()
     {
         try
