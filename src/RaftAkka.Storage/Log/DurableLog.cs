@@ -83,7 +83,7 @@ internal sealed partial class DurableLog : UntypedActor
         (_segmented, _disk) = (null, null);
     }
 
-    // Logs each concern once, because it persists until the operator acts.
+    // Logs each problem only once, because it persists until the operator acts.
     private void LogProblem(ServerId server)
     {
         var problem = _disk?.Problem;
@@ -204,7 +204,7 @@ internal sealed partial class DurableLog : UntypedActor
         LogId.FileNotDeleted, "raft {0}: the data that was set aside cannot be deleted: {1} Nothing needs it any more.",
         log.Name, failure.Message));
 
-    // Changes the request, so that a retry does not set the new log aside.
+    // Clears SetsAside in the request, so that a retry does not set the new log aside too.
     private OpenedLog Open(ref OpenLog open)
     {
         var errors = new LogErrors(open.Identity, _disk?.Location ?? "");
@@ -217,7 +217,8 @@ internal sealed partial class DurableLog : UntypedActor
             if (!SegmentedLog.IsIn(_disk) && _hasSnapshots()) throw errors.SnapshotsWithoutLog();
             _segmented = SegmentedLog.Open(_disk, open.Identity, _settings, open.NewDisk);
 
-            // Before the log makes any promise: a second log with this id would have forgotten that.
+            // End the reservation of the disk id before the log acknowledges anything. Otherwise a second log
+            // could get the same id, and would lack what this one has acknowledged.
             if (_settings.OldData?.FindReserved() == _segmented.Disk) _settings.OldData.EndReservation();
             LogProblem(open.Identity.Server);
             var identity = open.Identity;

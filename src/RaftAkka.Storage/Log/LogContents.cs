@@ -18,7 +18,9 @@ internal sealed class LogContents
 
     /// <summary>Creates the state before the first record of the first segment.</summary>
     /// <param name="base">The base in the segment's header.</param>
-    /// <param name="last">The last entry before the segment, from a segment that is deleted.</param>
+    /// <param name="last">
+    /// The last entry before the segment. The segment that held it has been deleted.
+    /// </param>
     public LogContents(EntryId @base, EntryId last) =>
         (Base, Last, DeletedThrough) = (@base, last, last.Index);
 
@@ -45,10 +47,14 @@ internal sealed class LogContents
     /// <summary>The configurations from recovery, in the order of their entries.</summary>
     public IReadOnlyList<(LogIndex Index, ReadOnlyMemory<byte> Bytes)> Configurations => _configurations;
 
-    /// <summary>The highest number in the notices of a loss that recovery has read; 0 without any.</summary>
+    /// <summary>
+    /// The highest number of any <c>SkipRevisions</c> command that recovery has read; 0 if none.
+    /// </summary>
     public long LastLoss { get; set; }
 
-    /// <summary>The last digest that recovery has read. It is true even if its entry was replaced.</summary>
+    /// <summary>
+    /// The last digest that recovery has read. It stays valid even if its entry was overwritten.
+    /// </summary>
     public LoggedDigest? LatestDigest { get; set; }
 
     /// <summary>The first segment with an entry of the log; null if there are no entries.</summary>

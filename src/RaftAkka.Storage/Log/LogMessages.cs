@@ -32,28 +32,38 @@ internal sealed record OpenLog(LogIdentity Identity)
     /// <summary>The id for the disk if it has no log yet.</summary>
     public DiskId NewDisk { get; init; }
 
-    /// <summary>Whether all present data is set aside first.</summary>
+    /// <summary>Whether to set all existing data aside first, and so start with an empty log.</summary>
     public bool SetsAside { get; init; }
 
-    /// <summary>Names the place of that data. New with each start, so that no earlier data is replaced.</summary>
+    /// <summary>
+    /// Labels the location of the data that is set aside. Each start uses a new label, so that data from an
+    /// earlier start is not overwritten.
+    /// </summary>
     public DiskId OldDataLabel { get; init; }
 
-    /// <summary>The other ids whose log is no error, but answered with <see cref="LogHasOtherId"/>.</summary>
+    /// <summary>
+    /// Selects other server ids that may own the log. For these, the reply is <see cref="LogHasOtherId"/>
+    /// instead of a failure.
+    /// </summary>
     public Predicate<ServerId>? AcceptsId { get; init; }
 }
 
-/// <summary>The log stays closed, because the server has to run under the id in it.</summary>
+/// <summary>
+/// The log stays closed, because it belongs to this other id, under which the server must run.
+/// </summary>
 internal sealed record LogHasOtherId(ServerId Id);
 
 /// <summary>
-/// The server wants to ask for a new identity, and needs the id of its next log. The present one may be
-/// closed. Answered with <see cref="DiskReserved"/> or <see cref="DiskNotReserved"/>.
+/// Reserves the disk id for the server's next log, which the server needs to request a new identity. The
+/// current log need not be open. Answered with <see cref="DiskReserved"/> or <see cref="DiskNotReserved"/>.
 /// </summary>
 /// <param name="Proposal">An id that no log has ever had.</param>
-/// <param name="KeepsEarlier">Whether the id that an earlier start has reserved is preferred.</param>
+/// <param name="KeepsEarlier">Whether to prefer an id that an earlier start has reserved.</param>
 internal sealed record ReserveDisk(DiskId Proposal, bool KeepsEarlier);
 
-/// <summary>The directory is ready for a new log, and remembers its id until that log is open.</summary>
+/// <summary>
+/// The directory is ready for a new log, and stores the reserved id until that log is open.
+/// </summary>
 internal sealed record DiskReserved(DiskId Disk);
 
 /// <summary>The directory cannot take a new log at the moment.</summary>
@@ -69,7 +79,7 @@ internal sealed class DeleteOldData
 /// <summary>The owner of a log. Written to disk at the first start, and verified at every later one.</summary>
 internal sealed record LogIdentity(ClusterId Cluster, GroupName Group, ServerId Server)
 {
-    /// <summary>The owner of files that do not name one.</summary>
+    /// <summary>A placeholder for files that do not record their owner.</summary>
     public static LogIdentity Unknown { get; } = new(new ClusterId("unknown"), new GroupName("unknown"), new ServerId("unknown"));
 }
 
@@ -102,7 +112,8 @@ internal sealed record LogOpened(
     public DiskId Disk { get; init; }
 
     /// <summary>
-    /// Whether the log was missing and an empty one was created. Then this disk has made no promises yet.
+    /// Whether the log was missing and an empty one was created. If so, this disk holds no vote or
+    /// acknowledged entry yet.
     /// </summary>
     public bool IsNew { get; init; }
 
@@ -116,7 +127,7 @@ internal sealed record LogOpened(
     public string? OldData { get; init; }
 }
 
-/// <summary>The server's doubt ends as soon as its earlier writes are durable.</summary>
+/// <summary>Marks the log as no longer doubtful, once the server's earlier writes are durable.</summary>
 internal sealed record EndDoubt;
 
 /// <summary>
@@ -157,12 +168,13 @@ internal sealed record LogWritten(WriteTicket Through);
 internal sealed record ReadLog(LogIndex From, LogIndex To, int BytesMax, object Token)
 {
     /// <summary>
-    /// The last entry that a snapshot of the live state can replace. If an entry up to this one is damaged
-    /// or unreadable, the log does not fail: it has the server drop the segment, and answers after that.
+    /// The last entry that a snapshot of the live state can replace. If an entry up to this one is damaged or
+    /// unreadable, the log actor does not fail. It asks the server to drop the segment, and replies
+    /// afterwards.
     /// </summary>
     public LogIndex Replaceable { get; init; }
 
-    /// <summary>How often the log has tried this read in vain.</summary>
+    /// <summary>The number of failed attempts at this read.</summary>
     public int Failures { get; init; }
 }
 
@@ -180,15 +192,22 @@ internal sealed record LogOutOfSpace(string Facts);
 /// <summary>The disk has space again, and all waiting writes are durable.</summary>
 internal sealed record LogHasSpace;
 
-/// <summary>The log's directory has left its path, or has returned. The log continues in it.</summary>
-/// <param name="Problem">The facts and what to do; null after the return.</param>
+/// <summary>
+/// The log's directory was moved away from its path, or moved back. The log keeps using it.
+/// </summary>
+/// <param name="Problem">What happened and what to do; null if the directory was moved back.</param>
 internal sealed record DirectoryMoved(string? Problem);
 
-/// <summary>The server asks the log to end its segment, once for each purge. Answered with <see cref="LogPurging"/>.</summary>
-/// <param name="Through">A durable entry, which names the purge.</param>
+/// <summary>
+/// Asks the log to end its current segment, once per purge. Answered with <see cref="LogPurging"/>.
+/// </summary>
+/// <param name="Through">The index of a durable entry, which identifies the purge.</param>
 /// <param name="Requester">The client that waits for the server's answer.</param>
 /// <param name="IsStateClean">Whether the state and the snapshots are purged already.</param>
 internal sealed record PurgeLog(LogIndex Through, IActorRef Requester, bool IsStateClean);
 
-/// <summary>The log's segments from before a purge end with an entry; null if they are deleted.</summary>
+/// <summary>
+/// The reply to a purge request. <c>LastOldEntry</c> is the last entry in the segments from before the purge,
+/// or null once those segments are deleted.
+/// </summary>
 internal sealed record LogPurging(PurgeLog Request, LogIndex? LastOldEntry, string? Problem);

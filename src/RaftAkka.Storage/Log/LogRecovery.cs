@@ -24,8 +24,9 @@ internal sealed record RecoveredLog(
 }
 
 /// <summary>
-/// Opens a log and verifies every byte. It refuses to start if data is damaged that is known to have been
-/// durable. It removes what looks like an interrupted write, after it has recorded a doubt.
+/// Opens a log and verifies every byte. Refuses to start if data that is known to have been durable is
+/// damaged. Removes what looks like an interrupted write, but first records that the log is doubtful, that
+/// is, that it may lack acknowledged entries.
 /// </summary>
 internal sealed class LogRecovery(
     IDisk disk, ControlFile control, LogIdentity identity, LogSettings settings, LogErrors errors)
@@ -76,7 +77,8 @@ internal sealed class LogRecovery(
         return (segments, unfinished);
     }
 
-    // Something other than a file may have the name: a directory, or a forbidden link.
+    // The segment's name may exist but not be a file: a directory, or a forbidden link. That gets its own
+    // error.
     private UnusableLogException Missing(string name, string evidence)
     {
         try
@@ -130,7 +132,7 @@ internal sealed class LogRecovery(
     // A segment with a successor: all of its records were durable before the successor was created.
     private void RecoverSealed(Segment segment, SegmentHeader next)
     {
-        // No repair, because one of the two files is a stranger's.
+        // This error must not trigger a repair, because one of the two files belongs to another log.
         if (next.Disk != segment.Header.Disk)
             throw new UnusableLogException(errors.Damaged(next.Name, 264, $"it belongs to disk {next.Disk}",
                 $"{segment.Name} belongs to disk {segment.Header.Disk}: the files come from two directories.").Message);
@@ -186,12 +188,14 @@ internal sealed class LogRecovery(
         if ((segment.Number, scan.End).CompareTo((stop.Segment, stop.Offset)) < 0)
             throw errors.EndIsLost(segment.Name, scan.End, stop);
 
-        // The copy is ahead if its sync was the only one of the two that ended, or if the log has lost records.
+        // The control file's copy of the term and vote is newer than the log's if only the control file's
+        // sync completed, or if the log has lost records.
         var copy = control.State.HardState;
         var lacksHardState = copy != _contents.HardState && _contents.Objection(copy) is null;
         if (lacksHardState) _contents.Set(copy);
 
-        // A damaged control file may have held a doubt. The doubt is durable before its evidence is erased.
+        // A damaged control file may have recorded that the log is doubtful, so assume that it did. Save the
+        // doubt before erasing the interrupted write, which is the evidence for it.
         var isDoubtful = behind is not null || lacksHardState || control.WasDamaged;
         var doubt = isDoubtful ? _contents.HardState.Term : control.State.Doubt;
         MakeDurable(segment, scanner, scan);

@@ -37,7 +37,9 @@ internal sealed class Backup
 
     public bool IsJournal => ReadLabel().Kind == StateKind.Journal;
 
-    /// <summary>The same as <see cref="Open"/>, for a file that an operator has named.</summary>
+    /// <summary>
+    /// Like <see cref="Open"/>, for a file that an operator has specified. Rejects an archive.
+    /// </summary>
     public static Backup OpenNamed(IDisk place, string name)
     {
         Archives.Refuse(place, name);
@@ -64,7 +66,7 @@ internal sealed class Backup
         return new Backup(place, name, source, snapshot);
     }
 
-    /// <summary>Which machine the state belongs to, and where a journal ends.</summary>
+    /// <summary>Reads the kind of state machine and, for a journal, its last offset.</summary>
     public StateLabel ReadLabel()
     {
         using var reader = Read();

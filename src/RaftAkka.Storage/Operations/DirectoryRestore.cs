@@ -12,10 +12,12 @@ namespace RaftAkka.Operations;
 /// <param name="target">The target, which is only read.</param>
 internal sealed class DirectoryRestore(IBackupTarget target)
 {
-    /// <summary>Names the folder of each of several groups. Default: the group's name.</summary>
+    /// <summary>
+    /// Maps group names to folder names, if there are several groups. Default: the group's name.
+    /// </summary>
     public Func<string[], string[]> FoldersOf { get; init; } = groups => groups;
 
-    /// <summary>Where the restore ends; null for each group's latest moment.</summary>
+    /// <summary>The restore point; null for each group's latest restorable state.</summary>
     public RestoreGoal? Goal { get; init; }
 
     /// <inheritdoc cref="TargetRestore.Progress"/>
@@ -30,11 +32,13 @@ internal sealed class DirectoryRestore(IBackupTarget target)
     /// <inheritdoc cref="TargetRestore.Choices"/>
     public RestoreChoices Choices { get; init; }
 
-    /// <summary>Throws if the groups of the whole target are not all that belong together.</summary>
+    /// <summary>
+    /// Called when a whole target is restored. Throws if a group that the others need is missing.
+    /// </summary>
     public Action<IReadOnlyList<BackupCatalogue>> RequireAllGroups { get; init; } = _ => { };
 
-    /// <summary>What a target has of each group, or of one.</summary>
-    /// <exception cref="UnusableBackupException">It has nothing.</exception>
+    /// <summary>Lists the backups in a target, for each group or for only one.</summary>
+    /// <exception cref="UnusableBackupException">The target has no such backups.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public static IReadOnlyList<BackupCatalogue> CataloguesOf(
         IBackupTarget target, GroupName? only, CancellationToken cancellation)
@@ -53,10 +57,14 @@ internal sealed class DirectoryRestore(IBackupTarget target)
         return [.. (only is { } one ? [one] : groups).Select(name => new BackupCatalogue(name, listing))];
     }
 
-    /// <summary>No node uses any of the groups until all are written.</summary>
+    /// <summary>Restores the groups. No node can use any of them until all are written.</summary>
     /// <returns>Each group with its directory.</returns>
-    /// <exception cref="OperationRefusedException">A directory has data, or a choice is missing.</exception>
-    /// <exception cref="UnusableBackupException">The moment is missing, or an object is damaged.</exception>
+    /// <exception cref="OperationRefusedException">
+    /// A directory is not empty, or the operator has not chosen whether to repeat later erasures.
+    /// </exception>
+    /// <exception cref="UnusableBackupException">
+    /// The backups do not cover the restore point, or an object is damaged.
+    /// </exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     /// <exception cref="DiskException">A disk failed, or a node uses a directory.</exception>
     public IReadOnlyList<(string Directory, RestoredGroup Group)> Run(
@@ -115,7 +123,8 @@ internal sealed class DirectoryRestore(IBackupTarget target)
                     + $"{catalogues[0].Group}.");
     }
 
-    // Its server would start empty beside the folders.
+    // Rejects a single-group server's directory: that server would ignore the groups' folders and start
+    // empty.
     private void RefuseOneGroupsDirectory(string directory, IEnumerable<BackupCatalogue> catalogues)
     {
         if (ReadOnlyDisk.NamesIn(directory).Any(SetAside.IsOfLog))

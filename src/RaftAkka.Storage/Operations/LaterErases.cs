@@ -9,8 +9,8 @@ namespace RaftAkka.Operations;
 /// <summary>The erases in a journal's backups after a position, including those in later histories.</summary>
 internal sealed class LaterErases
 {
-    // Loaded by name, because an application's group of leases must check the journal's backups too, and has
-    // no journal machine that could provide this.
+    // Loaded by name, because an application's lease group must check the journal's backups too, but has no
+    // journal state machine from which to get an IJournalErases.
     private const string JournalType = "RaftAkka.Persistence.Storage.BackedUpErases, RaftAkka.Journal";
 
     private readonly IJournalErases? _journal = Type.GetType(JournalType, throwOnError: false) is { } type
@@ -50,8 +50,8 @@ internal sealed class LaterErases
     public bool HasGap { get; private set; }
 
     /// <summary>
-    /// The commands that repeat the erases. A journal may refuse an erase, and only a replay shows that. So
-    /// this restores a later state into a temporary folder.
+    /// Builds the commands that repeat the erasures. Only a replay shows whether the journal rejected an
+    /// erasure, so this method restores a later state into a temporary folder.
     /// </summary>
     /// <param name="scratch">The parent of that folder; null for the system's default.</param>
     /// <param name="cancellation">Ends the replay.</param>
@@ -115,8 +115,8 @@ internal sealed class LaterErases
         return part;
     }
 
-    // Damage is a usual reason to restore an earlier moment, so a damaged later piece must not fail the
-    // restore.
+    // Damage is a common reason to restore to an earlier point in time, so a damaged piece of the log after
+    // that point must not fail the restore.
     private LogSlice EntriesOf(PieceName name, CancellationToken cancellation)
     {
         try

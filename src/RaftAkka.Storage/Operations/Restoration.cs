@@ -23,8 +23,8 @@ internal static class Restoration
 
     /// <summary>Restores a backup into a directory, which is created if it is missing.</summary>
     /// <remarks>
-    /// With a new name for the cluster, each server is restored. Without one, the new cluster replaces the old, as
-    /// from a target: one server is restored, and the others start empty.
+    /// If the cluster gets a new name, restore every server. Otherwise the new cluster replaces the old one,
+    /// as in a restore from a backup target: restore one server, and start the others empty.
     /// </remarks>
     /// <returns>The snapshot with which the new server starts.</returns>
     /// <exception cref="OperationRefusedException">
@@ -42,7 +42,7 @@ internal static class Restoration
         var backup = Backup.OpenNamed(place, Path.GetFileName(full));
         RefuseName(backup, cluster);
 
-        // Before the lock, so that the directory of a running server is refused as one with data.
+        // Check before taking the lock, so that a running server's directory is reported as not empty.
         var names = ReadOnlyDisk.NamesIn(directory);
         if (!names.Contains(SegmentedLog.RestoreMarker) && names.FirstOrDefault(name => name != "lost+found") is { } other)
             throw RestoreDirectory.NotEmpty(Path.GetFullPath(directory), other);
@@ -83,13 +83,14 @@ internal static class Restoration
     {
         if (backup.ReadLabel().LastOffset is { } offset)
         {
-            // The snapshot's commit syncs the directory, and so this file's name.
+            // Committing the snapshot syncs the directory, which also makes this file's name durable.
             using var marker = snapshots.Create(OffsetMarker.Name);
             new OffsetMarker(offset, backup.Snapshot.Last.Index).WriteTo(marker);
             marker.Sync();
         }
 
-        // An application's label proves nothing, because a wrapper around a built-in machine writes it, too.
+        // Write no marker for StateKind.Application: a wrapper around a built-in state machine has that label
+        // too.
         var kind = backup.Snapshot.Head.Label.Kind;
         if (kind != StateKind.Application) KindMarker.Create(snapshots, kind);
 
@@ -127,10 +128,14 @@ internal static class Restoration
         return last;
     }
 
-    /// <summary>Lets the restored server found the new cluster, and keeps the old one out of it.</summary>
+    /// <summary>
+    /// Writes the note that lets the restored server bootstrap the new cluster and keeps old servers out of
+    /// it.
+    /// </summary>
     public static void WriteNote(IDisk snapshots, RestoreNote note, IEnumerable<LeaderCommand> appended)
     {
-        // One bit for each kind, because equal choices append equal commands.
+        // One bit per command kind is enough, because restores with the same choices append the same
+        // commands.
         var kinds = appended.Aggregate(0, (bits, command) => bits | (1 << (int)command.Kind));
         (note with { Appended = (byte)kinds }).WriteTo(snapshots);
         snapshots.SyncDirectory();

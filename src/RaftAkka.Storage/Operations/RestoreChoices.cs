@@ -2,12 +2,12 @@ using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Operations;
 
-/// <summary>What an operator decides about the restore of a journal. Other machines ignore it.</summary>
+/// <summary>The operator's options for restoring a journal. Other state machines ignore them.</summary>
 /// <param name="Pauses">
-/// Whether deliveries and projections start paused; null to pause them only under another cluster id.
+/// Whether deliveries and projections start paused. If null, they do so only if the cluster gets a new id.
 /// </param>
 /// <param name="RepeatsErases">
-/// Whether the erases after the restored moment are repeated; null to refuse a restore that has such erases.
+/// Whether to repeat the erasures made after the restore point. If null, the restore fails if there are any.
 /// </param>
 internal readonly record struct RestoreChoices(bool? Pauses = null, bool? RepeatsErases = null)
 {
@@ -20,7 +20,7 @@ internal readonly record struct RestoreChoices(bool? Pauses = null, bool? Repeat
     /// <summary>For a temporary copy that no application sees. It has exactly the backed-up state.</summary>
     public static RestoreChoices Unchanged => new(Pauses: false, RepeatsErases: false);
 
-    /// <summary>From the flags or the settings.</summary>
+    /// <summary>Creates the choices from command-line flags or settings.</summary>
     public static RestoreChoices Of(bool isPaused, string? laterErases) =>
         new(isPaused ? true : null, laterErases is null ? null : laterErases == Repeat);
 

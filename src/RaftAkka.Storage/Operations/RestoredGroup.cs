@@ -18,16 +18,16 @@ internal sealed record RestoredGroup(
     /// <summary>The time of the last write; null if that is within the full backup.</summary>
     public required DateTimeOffset? LastWrite { get; init; }
 
-    /// <summary>Says that a clock went back, or that erases may have been missed.</summary>
+    /// <summary>Warnings that a clock went backwards, or that erasures may have been missed.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
 
     /// <summary>Whether it is a journal whose deliveries and projections start paused.</summary>
     public bool IsPaused { get; init; }
 
-    /// <summary>The number of ids whose later erases it repeats.</summary>
+    /// <summary>The number of persistence ids whose erasure after the restore point is repeated.</summary>
     public int LaterErases { get; init; }
 
-    /// <summary>What the journal does at its start, in sentences.</summary>
+    /// <summary>Sentences that tell the operator what the restored journal does when it starts.</summary>
     public IEnumerable<string> Effects
     {
         get

@@ -53,7 +53,7 @@ internal static class StateReplay
         }
     }
 
-    // The sessions decide which commands are duplicates.
+    // Commands go through the session table, which filters out duplicates.
     private static void Apply(LogEntry entry, SessionTable sessions, IStateMachine machine)
     {
         var payload = entry.Payload.Span;

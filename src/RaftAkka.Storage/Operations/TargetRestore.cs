@@ -27,11 +27,13 @@ internal sealed class TargetRestore
 
     /// <summary>Plans the restore, and writes nothing.</summary>
     /// <param name="target">The target.</param>
-    /// <param name="catalogue">What it has of the group.</param>
-    /// <param name="goal">Where the restore ends.</param>
-    /// <param name="together">All groups that are restored to that goal, for the positions in advice.</param>
-    /// <param name="cancellation">Ends the planning.</param>
-    /// <exception cref="UnusableBackupException">The goal is refused.</exception>
+    /// <param name="catalogue">The group's backups in the target.</param>
+    /// <param name="goal">The restore point.</param>
+    /// <param name="together">
+    /// All groups being restored, so that errors can suggest positions for them.
+    /// </param>
+    /// <param name="cancellation">Cancels the planning.</param>
+    /// <exception cref="UnusableBackupException">The group cannot be restored to that point.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public TargetRestore(
         IBackupTarget target, BackupCatalogue catalogue, RestoreGoal goal,
@@ -50,11 +52,11 @@ internal sealed class TargetRestore
     }
 
     /// <summary>
-    /// The new cluster's name; null to keep that of the backup, and so to replace its cluster.
+    /// The new cluster's name. If null, the new cluster keeps the backed-up cluster's name and replaces it.
     /// </summary>
     public ClusterId? Cluster { get; init; }
 
-    /// <summary>What happens to a journal.</summary>
+    /// <summary>For a journal: whether it starts paused, and whether later erasures are repeated.</summary>
     public RestoreChoices Choices { get; init; }
 
     /// <summary>A folder for temporary files; null for the system's default.</summary>
@@ -63,19 +65,24 @@ internal sealed class TargetRestore
     /// <summary>The settings of the new log.</summary>
     public LogSettings Settings { get; init; } = new();
 
-    /// <summary>Whether a restored cluster has restorable backups after the one with the moment.</summary>
+    /// <summary>
+    /// Whether the newest restorable backups come from a later cluster (one with another founding id) than
+    /// the backups that contain the restore point.
+    /// </summary>
     public bool IsSuperseded => _catalogue.Histories.Last(history => history.Spans.Any()).Id.Founding
         != _plans[0].Full.History.Founding;
 
-    /// <summary>Shows how far the restore is; null for no such lines.</summary>
+    /// <summary>Reports the restore's progress; null to report none.</summary>
     public RestoreProgress? Progress { get; init; }
 
-    /// <summary>Writes a server's data to empty disks. After a failure they have a part of it.</summary>
+    /// <summary>Writes a server's data to empty disks. A failure leaves partial data on them.</summary>
     /// <exception cref="UnusableBackupException">An object is damaged or missing.</exception>
     /// <exception cref="UnusableLogException">A full backup has an unknown format.</exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     /// <exception cref="DiskException">A disk failed.</exception>
-    /// <exception cref="OperationRefusedException">There are later erases, and no choice.</exception>
+    /// <exception cref="OperationRefusedException">
+    /// There are erasures after the restore point, and the operator has not chosen whether to repeat them.
+    /// </exception>
     public RestoredGroup WriteTo(IDisk log, IDisk snapshots, ServerId server, CancellationToken cancellation)
     {
         List<Exception> failures = [];
@@ -126,10 +133,12 @@ internal sealed class TargetRestore
     }
 
     /// <summary>
-    /// Makes the check for later erases before the download, which <see cref="WriteTo"/> would only make
-    /// after it.
+    /// Checks for erasures after the restore point, so that the restore can fail before the download.
+    /// <see cref="WriteTo"/> makes the same check, but only after the download.
     /// </summary>
-    /// <exception cref="OperationRefusedException">A journal has later erases, and no choice.</exception>
+    /// <exception cref="OperationRefusedException">
+    /// A journal has such erasures, and the operator has not chosen whether to repeat them.
+    /// </exception>
     public void RequireChoice(CancellationToken cancellation)
     {
         if (Choices.RepeatsErases is null && _goal is not RestoreGoal.Latest
@@ -139,7 +148,9 @@ internal sealed class TargetRestore
 
     /// <summary>Reads the log as a restore does, but no full backup, and writes nothing.</summary>
     /// <returns>Where the restore would end.</returns>
-    /// <exception cref="UnusableBackupException">A piece is unusable, or the time repeats.</exception>
+    /// <exception cref="UnusableBackupException">
+    /// A piece of the log is unusable, or the requested time occurs twice because a clock went backwards.
+    /// </exception>
     /// <exception cref="BackupTargetException">The target failed.</exception>
     public BackupPosition CheckLog(CancellationToken cancellation)
     {
@@ -152,7 +163,8 @@ internal sealed class TargetRestore
     }
 
     /// <summary>
-    /// Checks the times after the log was read, because its entries may show steps that no name does.
+    /// Checks for backward clock steps. Runs after the log was read, because the entries may reveal steps
+    /// that the times in the object names do not.
     /// </summary>
     /// <returns>The warnings.</returns>
     /// <exception cref="UnusableBackupException">The log has the goal's time more than once.</exception>
@@ -176,13 +188,13 @@ internal sealed class TargetRestore
         return [$"{step.Facts} {advice.Around(time, step)}"];
     }
 
-    // A failed read says nothing about the object, so it never becomes damage.
+    // Keeps the exception type: a failed read does not show that the object is damaged.
     private static Exception Advised(Exception failure, string advice) => failure is BackupTargetException
         ? new BackupTargetException($"{failure.Message} The data may be sound, so try again first. {advice}")
         : new UnusableBackupException($"{failure.Message} {advice}");
 
-    // The old members and their founding id must not come back. The entry keeps its place, because sessions
-    // and some tokens are log indexes.
+    // The old members and their founding id must not be restored. The entry becomes a no-op instead of being
+    // dropped, because session ids and some tokens are log indexes.
     private static LogEntry WithoutMembers(LogEntry entry) =>
         entry.Kind == EntryKind.Configuration ? LogEntry.Create(entry.Id, EntryKind.NoOp, []) : entry;
 

@@ -14,7 +14,9 @@ namespace RaftAkka.Snapshots;
 internal sealed record StartBackup(IActorRef Client, string Host, IActorRef Server, bool MayLag = false)
     : INoSerializationVerificationNeeded
 {
-    /// <summary>Tells why the client may no longer have the data; null if it may.</summary>
+    /// <summary>
+    /// Returns the reason why the client has lost its access to the backup, or null if it has not.
+    /// </summary>
     public Func<string?>? Denial { get; init; }
 }
 
@@ -36,5 +38,5 @@ internal sealed record RequestBackupSnapshot
 /// <summary>A sufficiently recent snapshot is on disk.</summary>
 internal sealed record BackupSnapshot(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;
 
-/// <summary>There is no such snapshot, and why. A later attempt may succeed.</summary>
+/// <summary>No sufficiently recent snapshot is available. A later attempt may succeed.</summary>
 internal sealed record BackupSnapshotFailed(string Problem);

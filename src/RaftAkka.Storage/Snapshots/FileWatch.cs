@@ -6,10 +6,10 @@ using RaftAkka.Log;
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// Checks every second that the files of a restart still have their names: the newest snapshot, its
-/// checkpoint, and the sealed segments. A running server rarely opens them, and a pass of the
-/// <c>Scrubber</c> may take days. The log watches its current segment itself.
-/// Before a stop, it checks at once, and again until the server has replaced what is missing.
+/// Checks every second that the files that a restart needs still exist: the newest snapshot, its checkpoint,
+/// and the sealed segments. A running server rarely opens them, and a pass of the <c>Scrubber</c> may take
+/// days. The log watches its current segment itself. When the server is about to stop, this actor checks
+/// immediately, and keeps checking until the server has replaced any missing files.
 /// </summary>
 internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef server) : UntypedActor
 {
@@ -25,7 +25,8 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
 
     private bool IsStopping => _stoppingHosts.Count > 0;
 
-    // An operator who has moved the state to another volume must find its snapshot unchanged.
+    // False if the state's directory has left its path: an operator who has moved the state to another volume
+    // needs its snapshot to stay unchanged.
     private bool CanWriteState =>
         store.State.Copy is not IBoundToPath { Whereabouts: not Whereabouts.AtItsPath };
 
@@ -73,7 +74,7 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         CheckEvery(DirectoryWatch.Interval);
     }
 
-    // The newest comes first, because the snapshot that replaces it also replaces the older ones.
+    // Reports the newest missing segment, because a snapshot that replaces it also replaces the older ones.
     private FilesMissing? FindIn(SegmentScrub segments)
     {
         var names = segments.Disk.List().ToHashSet();
@@ -102,7 +103,7 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         _awaitsLog = false;
         try
         {
-            // A server whose directory was wiped is meant to start empty.
+            // Do not recreate files in a wiped directory: the server is meant to restart empty.
             if (IsStopping && (!CanWriteState || !segments.Disk.List().Any(SetAside.IsOfLog)))
                 AllowStop(isDirectoryAway: true);
             else
@@ -110,12 +111,13 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
         }
         catch (Exception)
         {
-            // A failed read says nothing about a name, and must not stop the node. The scrub reports it.
+            // A failed read does not show that a file is missing, and must not stop the node. The scrub
+            // reports it.
             AllowStop();
         }
     }
 
-    // The server may have replaced a file since it named it, so only a second miss in a row counts.
+    // Reports a file only if two checks in a row miss it: the server may have replaced it during a check.
     private void Report(FilesMissing? missing)
     {
         if (missing is not null && missing == _previous)
@@ -140,7 +142,7 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
             return new($"{name} is not in {store.Disk.Location}", snapshot) { IsGone = true };
         if (!snapshot.IsCheckpoint || store.StateDirectory is not { } directory) return null;
 
-        // The paths say nothing about the files of a directory that was moved.
+        // If the state's directory was moved, its files cannot be checked by their old paths.
         if (store.State.Copy is IBoundToPath { Whereabouts: Whereabouts.Away }) return null;
 
         _manifest ??= store.ManifestOf(snapshot);
@@ -160,21 +162,21 @@ internal sealed class FileWatch(SnapshotStore store, IActorRef log, IActorRef se
     }
 }
 
-/// <summary>The watch asks to check. A server that has recovered sends <see cref="CheckFiles"/>.</summary>
+/// <summary>A check is due. The server replies with <see cref="CheckFiles"/> once it has recovered.</summary>
 internal sealed record FileCheckDue : IScrubReport;
 
 /// <summary>Starts a check, which expects this snapshot to exist.</summary>
 internal sealed record CheckFiles(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
 
-/// <summary>The watch repeats this with each check that misses a file.</summary>
-/// <param name="Facts">Names one such file.</param>
-/// <param name="Of">The snapshot that lacks it; null for a segment.</param>
+/// <summary>Reports a missing file to the server. Sent again with each check that misses the file.</summary>
+/// <param name="Facts">Describes one missing file.</param>
+/// <param name="Of">The snapshot that the file belongs to; null for a segment.</param>
 internal sealed record FilesMissing(string Facts, StoredSnapshot? Of = null) : IScrubReport
 {
     /// <summary>The number of the segment; null for a snapshot.</summary>
     public long? Segment { get; init; }
 
-    /// <summary>Whether the snapshot's own file is missing, and not one of its checkpoint.</summary>
+    /// <summary>Whether the snapshot file itself is missing, rather than a file of its checkpoint.</summary>
     public bool IsGone { get; init; }
 
     /// <summary>Whether a stop waits for the file's replacement.</summary>
@@ -184,11 +186,15 @@ internal sealed record FilesMissing(string Facts, StoredSnapshot? Of = null) : I
 /// <summary>The files that the watch has missed are back, or are no longer needed.</summary>
 internal sealed record FilesComplete : IScrubReport;
 
-/// <summary>A stop need not wait: the server still recovers, does not heal, or has tried in vain.</summary>
+/// <summary>
+/// Tells the watch not to delay a shutdown, because the server cannot replace missing files: it is still
+/// recovering, healing is off, or an attempt has failed.
+/// </summary>
 internal sealed record CannotReplaceFiles : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// The node is about to stop. It answers <see cref="FilesFinished"/>; the sender limits the wait.
+/// The node is about to stop. The reply is <see cref="FilesFinished"/>; the sender must apply its own
+/// timeout.
 /// </summary>
 internal sealed record FinishFiles : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 

@@ -7,13 +7,17 @@ using RaftAkka.Protocol.Membership;
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// What a restore from a backup target tells the server, which needs it until the new cluster is founded. The
-/// file is one record of <see cref="RecordCodec"/>, whose payload has the founding ids as little-endian i64,
-/// the predecessor first.
+/// A file that a restore leaves for the server, which needs it until the new cluster is bootstrapped. It
+/// holds one <see cref="RecordCodec"/> record, whose payload is the founding ids as little-endian i64, the
+/// predecessor first.
 /// </summary>
 /// <param name="Last">The last restored entry.</param>
-/// <param name="Predecessor">The cluster that the new one replaces; none if that has another name.</param>
-/// <param name="Earlier">The clusters that have written to the target. A server of one may still run.</param>
+/// <param name="Predecessor">
+/// The cluster that the new one replaces; none if the new one has another name.
+/// </param>
+/// <param name="Earlier">
+/// The clusters that have written to the target. Their servers may still be running.
+/// </param>
 internal sealed record RestoreNote(EntryId Last, FoundingId Predecessor, IReadOnlyList<FoundingId> Earlier)
 {
     public const string Name = "restored-from";
@@ -21,8 +25,9 @@ internal sealed record RestoreNote(EntryId Last, FoundingId Predecessor, IReadOn
     private const int BytesMax = 1024 * 1024;
 
     /// <summary>
-    /// A bit for each kind of command that the restore has appended, stored as the record's kind. Restores
-    /// with different choices have different entries under the same ids, so they must not elect each other.
+    /// One bit for each kind of command that the restore has appended, stored as the record's kind. Servers
+    /// that were restored with different choices have different entries at the same index and term, so they
+    /// must not vote for each other.
     /// </summary>
     public byte Appended { get; init; }
 
@@ -46,11 +51,13 @@ internal sealed record RestoreNote(EntryId Last, FoundingId Predecessor, IReadOn
         return new RestoreNote(header.Id, ids[0], ids[1..]) { Appended = header.Kind };
     }
 
-    /// <summary>The new cluster's founding id, from a random one.</summary>
+    /// <summary>
+    /// Derives the new cluster's founding id from a random id and the predecessor's, if any.
+    /// </summary>
     public FoundingId FoundingFrom(FoundingId random) =>
         Predecessor == FoundingId.None ? random : Predecessor.Successor(random.Value);
 
-    /// <summary>Makes the file's content durable, but not its name.</summary>
+    /// <summary>Writes and syncs the file. The caller must sync the directory.</summary>
     public void WriteTo(IDisk snapshots)
     {
         FoundingId[] ids = [Predecessor, .. Earlier];

@@ -7,10 +7,11 @@ using RaftAkka.Protocol.Entries;
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// A snapshot file. In version 2, the section of the state machine is a <see cref="CheckpointManifest"/>; such a
-/// file only leaves its server with those files. The first 192 bytes, and in them magic, version and checksum, have the same
-/// offsets in every version, so that an unknown version can be distinguished from damage. The file contains
-/// no server id, because it is sent to other servers.
+/// The header of a snapshot file. In version 2, the state machine's section is a
+/// <see cref="CheckpointManifest"/>, and the file is only sent to another server together with the
+/// checkpoint's files. The size of the fixed header (192 bytes) and the offsets of magic, version and
+/// checksum are the same in every version, so that an unknown version can be distinguished from damage. The
+/// file contains no server id, because it is sent to other servers.
 /// All numbers are little-endian:
 /// <code>
 /// header
@@ -136,9 +137,9 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
     public static StateKind KindIn(ReadOnlySpan<byte> start) =>
         ClusterIn(start) is null ? StateKind.Unknown : ReadLabel(start[LabelOffset..]).Kind;
 
-    // Earlier releases verify a file by encoding its header again, without the label. So the label must not
-    // change the file's checksum. A CRC is linear: bytes that are followed by their own share of it count
-    // like zeros. Damage to those bytes still changes the CRC.
+    // Earlier releases verify a file by encoding its header again, without the label, so the label must not
+    // change the file's checksum. A CRC is linear: if the label is followed by its own contribution to the
+    // CRC, the two together have the same effect as zeros. Damage to those bytes still changes the CRC.
     private static void WriteLabel(Span<byte> place, StateLabel label)
     {
         var ofZeros = Crc32C.Compute(place[..LabelBytes]);

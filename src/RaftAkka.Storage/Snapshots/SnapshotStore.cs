@@ -40,19 +40,27 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     public string? StateDirectory => stateDirectory;
 
-    /// <summary>The checkpoints of a machine on disk. The store closes them.</summary>
+    /// <summary>
+    /// The storage engine and checkpoints of an on-disk state machine. The store disposes them.
+    /// </summary>
     public StateStorage State { get; set; } = new(() => null);
 
-    /// <summary>Whether a machine on disk has used this directory: see <see cref="MarkOnDisk"/>.</summary>
+    /// <summary>
+    /// Whether an on-disk state machine has used this directory: see <see cref="MarkOnDisk"/>.
+    /// </summary>
     public bool IsOnDisk { get; private set; }
 
     /// <summary>The problems that <see cref="Open"/> found: damaged snapshots.</summary>
     public IReadOnlyList<string> Findings => _findings;
 
-    /// <summary>What else <see cref="Open"/> found, without the snapshot.</summary>
+    /// <summary>
+    /// Everything that <see cref="Open"/> found other than the snapshot, such as marker files.
+    /// </summary>
     public SnapshotsOpened Found { get; private set; } = new(Newest: null);
 
-    /// <summary>The damage for which the node has restarted its actors, until the store is open.</summary>
+    /// <summary>
+    /// The corruption that made the node restart its actors. Cleared once the store is open.
+    /// </summary>
     public Exception? Damage { get; set; }
 
     public JournalEndFile JournalEnd => LazyInitializer.EnsureInitialized(ref _end, () => new(() => Disk));
@@ -87,7 +95,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>Starts writing a snapshot. Only one at a time.</summary>
     public SnapshotFileWriter Begin(SnapshotHead head)
     {
-        // A failed snapshot whose file could not be deleted at the time.
+        // Delete the file of any failed snapshot that could not be cleaned up when it failed.
         foreach (var name in Disk.List().Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
         var file = UnfinishedOf(head.Last);
         return Create(disk => new SnapshotFileWriter(
@@ -100,7 +108,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// disposed before.
     /// </summary>
     /// <exception cref="ArgumentException">The announced values are impossible.</exception>
-    /// <remarks>Of a checkpoint, this is the snapshot's own file.</remarks>
+    /// <remarks>For a checkpoint, this receives only the snapshot file, not the checkpoint's files.</remarks>
     public IncomingSnapshot BeginReceive(StoredSnapshot announced)
     {
         if (announced.Bytes is < SnapshotFileHeader.FixedBytes or > BytesMax
@@ -174,10 +182,12 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     {
         using var naming = State.Naming.EnterScope();
 
-        // If the newest snapshot's file was moved away, putting it back must help until it has a successor.
+        // Keep the newest snapshot's checkpoint until there is a newer one, even if its snapshot file was
+        // moved away, so that putting the file back makes the snapshot usable again.
         DeleteUnnamedCheckpoints(spared: _newestAtPrune == last.Index ? null : _newestAtPrune);
 
-        // Its snapshot could not be read for a while, and the log may already depend on it.
+        // Do not replace an existing checkpoint at this index. Its snapshot was temporarily unreadable, and
+        // the log may already depend on it.
         if (State.Engine.ListCheckpoints().Contains(last.Index))
             throw new DiskException($"there is already one of {last}", DiskFailure.OutOfResources);
 
@@ -222,7 +232,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
         _newestAtPrune = finished[0].Index;
 
-        // An imported snapshot is as large as the state, and a later checkpoint makes it needless.
+        // If the newest snapshot is a checkpoint, keep no older imported snapshot, which is as large as the
+        // state.
         var checkpoints = State.HasEngine ? State.Engine.ListCheckpoints() : [];
         if (checkpoints.Contains(finished[0].Index))
             keep = Math.Min(keep, finished.TakeWhile(last => checkpoints.Contains(last.Index)).Count());
@@ -241,8 +252,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     }
 
     /// <summary>
-    /// Keeps machines in memory from this directory. Before the first checkpoint, one would apply the log in its own
-    /// way, and then drop it.
+    /// Marks the directory so that an in-memory state machine cannot use it. Without the marker, before the
+    /// first checkpoint exists, such a machine would apply the log by its own rules and then compact the log.
     /// </summary>
     public void MarkOnDisk()
     {
@@ -253,7 +264,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         IsOnDisk = true;
     }
 
-    /// <summary>Prunes all snapshots before one.</summary>
+    /// <summary>Prunes all snapshots that are older than the given one.</summary>
     public void DeleteOlder(EntryId than) =>
         Prune(Math.Max(1, Finished(Disk.List()).Count(last => last.Index >= than.Index)), inUse: [than]);
 
@@ -297,7 +308,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         return newest;
     }
 
-    // No file can be created in a deleted directory.
+    // If the directory was deleted and healing is on, opens it again: no file can be created in a deleted
+    // one.
     private T Create<T>(Func<IDisk, T> create)
     {
         var opened = Opened;
@@ -350,7 +362,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         return unreadable is null ? null : throw unreadable;
     }
 
-    // The disk also frees the space of an open file, step by step, and its reader would find it shortened.
+    // Skips snapshots that are being read. Deletion truncates a file step by step even while it is open, so
+    // the reader would find it shortened.
     private int DeleteUnread(IEnumerable<EntryId> old)
     {
         lock (_readers)
@@ -375,7 +388,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         }
     }
 
-    // One thread takes checkpoints and deletes them, and a received one gets its snapshot under the lock.
+    // Deletes the checkpoints that no snapshot refers to. This cannot hit a new one: the thread that takes
+    // checkpoints also deletes them, and a received checkpoint gets its snapshot file under the Naming lock.
     private void DeleteUnnamedCheckpoints(LogIndex? spared = null)
     {
         using var naming = State.Naming.EnterScope();

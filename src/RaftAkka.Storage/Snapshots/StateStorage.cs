@@ -7,7 +7,7 @@ namespace RaftAkka.Snapshots;
 /// The engine of one server and its current working copy. The engine is created at its first use, when the
 /// log has locked the data directory. Several threads use this object.
 /// </summary>
-/// <param name="create">Creates the engine; returns null for a machine in memory.</param>
+/// <param name="create">Creates the engine; returns null for an in-memory state machine.</param>
 internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
 {
     /// <summary>The engine's subdirectory of the log's directory.</summary>
@@ -27,7 +27,9 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     /// <summary>The newest checkpoint added since the start. Use it under <see cref="Naming"/>.</summary>
     public LogIndex LastAdded { get; set; }
 
-    /// <summary>Null for a machine in memory, and if the engine's checkpoints only travel as keys.</summary>
+    /// <summary>
+    /// Null for an in-memory state machine, and if checkpoints are sent as key-value pairs instead of files.
+    /// </summary>
     public ICheckpointFiles? Files => (_engine.Value as IFileEngine)?.Files;
 
     public static string DirectoryIn(string data) => Path.GetFullPath(Path.Combine(data, Directory));
@@ -55,7 +57,7 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
         }
     }
 
-    /// <summary>Ends the passes over the whole state, which would delay the node's stop by minutes.</summary>
+    /// <summary>Cancels scans of the whole state, which could delay the node's shutdown by minutes.</summary>
     public void Stop() => _isStopping = true;
 
     public void ThrowIfStopping()

@@ -2,16 +2,18 @@ using RaftAkka.Log;
 
 namespace RaftAkka.Targets;
 
-/// <summary>Finds a folder of backups that would be lost together with the data.</summary>
+/// <summary>Detects a backup folder on the same file system as the data, where both would be lost.</summary>
 internal static class FolderDisk
 {
     /// <summary>
-    /// The file in a folder that allows this. Unlike a setting, it is missing while the folder's volume is
-    /// not mounted, and earlier releases ignore it.
+    /// A marker file in the backup folder that disables the check. Unlike a setting, the file is absent while
+    /// the folder's volume is not mounted, and earlier releases ignore it.
     /// </summary>
     public const string Allowance = ".allow-same-disk";
 
-    /// <exception cref="BackupTargetException">They share a file system without that file.</exception>
+    /// <exception cref="BackupTargetException">
+    /// Both are on one file system, and there is no marker file.
+    /// </exception>
     public static void RequireApart(string folder, string dataDirectory)
     {
         if (!Path.Exists(folder) || Path.Exists(Path.Combine(folder, Allowance))) return;

@@ -16,8 +16,8 @@ internal interface IBackupTarget : IDisposable
     string Location { get; }
 
     /// <summary>
-    /// The objects below a folder at any depth, with their whole names, in ordinal order. A folder without
-    /// objects is empty, and no error.
+    /// Lists the objects below a folder at any depth, with their full names, in ordinal order. A folder
+    /// without objects yields an empty list, not an error.
     /// </summary>
     /// <param name="folder">A name followed by <c>/</c>, or an empty text for all objects.</param>
     /// <param name="cancellation">Ends the call.</param>
@@ -31,7 +31,9 @@ internal interface IBackupTarget : IDisposable
     /// </summary>
     IUpload Begin(string name, CancellationToken cancellation);
 
-    /// <summary>The same for a full backup. The size is that of its compressed state on disk.</summary>
+    /// <summary>
+    /// Begins a full backup. <c>storedBytes</c> is the compressed size of its state on disk.
+    /// </summary>
     IUpload BeginLarge(string name, long storedBytes, CancellationToken cancellation) =>
         Begin(name, cancellation);
 
