@@ -7,15 +7,16 @@ using RaftAkka.Hosting.Runtime;
 namespace RaftAkka.TestKit;
 
 /// <summary>
-/// Tests reminders, projections and views without sleeps. Once an actor system has this extension, the time
-/// of its reminders stands still until <see cref="AdvanceAsync"/> or <see cref="RunRemindersAsync"/> moves
-/// it.
+/// Tests reminders, projections and views without sleeps. Once an actor system has this extension, its
+/// reminders use a virtual clock, which only <see cref="AdvanceAsync"/> and <see cref="RunRemindersAsync"/>
+/// advance.
 /// </summary>
 public sealed class JournalTestKit : IExtension
 {
     private const string DirectoryKey = "akka.raft-test-kit.temporary-directory";
 
-    // A handler that always fails would otherwise run for as long as a test lets time pass.
+    // Limits the retries of a reminder. A handler that always fails would otherwise be retried for the whole
+    // time span by which a test advances the clock.
     private const int BackoffsMax = 10;
 
     private static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(30);
@@ -36,13 +37,13 @@ public sealed class JournalTestKit : IExtension
             });
     }
 
-    /// <summary>The time of the reminders. It begins at the real time.</summary>
+    /// <summary>The virtual time that reminders use. It starts at the real time.</summary>
     public DateTimeOffset Now => new(Interlocked.Read(ref _ticks), TimeSpan.Zero);
 
     /// <summary>
-    /// The settings of one actor system with this extension, and with an embedded journal and snapshot store
-    /// in a new temporary directory, which also takes the files of views, and is deleted when the system
-    /// terminates.
+    /// Creates the configuration for one actor system with this extension, an embedded journal and a snapshot
+    /// store. Their data and the files of views go into a new temporary directory, which is deleted when the
+    /// system terminates.
     /// </summary>
     public static Config Config()
     {
@@ -66,28 +67,28 @@ public sealed class JournalTestKit : IExtension
         system.WithExtension<JournalTestKit, JournalTestKitProvider>();
 
     /// <summary>
-    /// Moves the time, and ends when the system has sent all reminders that are then due to its recipients.
-    /// As after an outage, a repeating reminder comes once, however far the time moves.
+    /// Advances the clock, and completes once all reminders that are then due have been sent to their
+    /// recipients. As after an outage, a repeating reminder fires only once, however far the clock advances.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
 
-        // Earlier acknowledgements must be stored before the back-off of their reminders ends.
+        // Store pending acknowledgements before the clock advances, or their reminders would be retried.
         await DeliverAsync(cancellationToken).ConfigureAwait(false);
         MoveTo(Now + time);
         await DeliverAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
-    /// Lets time pass as in a running application. It stops at the time of each reminder until that reminder
-    /// is acknowledged. So it follows a chain, in which the handler of one reminder schedules the next. If
-    /// the handler of an aggregate fails, the time moves on to its next attempt, up to ten times.
+    /// Advances the clock step by step, as in a running application. The clock stops at each reminder's due
+    /// time until the reminder is acknowledged, so reminders that a handler schedules run too. If an
+    /// aggregate's handler fails, the clock advances to the next retry, up to ten times.
     /// </summary>
-    /// <param name="time">How far the time moves. Default: zero, which runs those that are due.</param>
-    /// <param name="timeout">The real time that it waits for each acknowledgement. Default 30 s.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="time">How far to advance the clock. Default: zero, which runs the due reminders.</param>
+    /// <param name="timeout">How long to wait for each acknowledgement, in real time. Default 30 s.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
     /// <exception cref="TimeoutException">A reminder is not acknowledged; the message names it.</exception>
     public async Task RunRemindersAsync(
@@ -112,32 +113,34 @@ public sealed class JournalTestKit : IExtension
         MoveTo(end);
     }
 
-    /// <summary>Ends when a projection has handled all events that were stored before the call.</summary>
+    /// <summary>
+    /// Completes when a projection has handled all events that were stored before the call.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The system has started no projection.</exception>
     public Task RunProjectionAsync(string name, CancellationToken cancellationToken = default) =>
         _node.Find<IProjectionWork>()?.WaitForEndAsync(name, cancellationToken)
         ?? throw new InvalidOperationException(
             $"This actor system has no projections. Start \"{name}\" first, with RaftProjections.");
 
-    /// <summary>Ends when a view has the rows of all events that were stored before the call.</summary>
+    /// <summary>Completes when a view has the rows of all events that were stored before the call.</summary>
     /// <exception cref="InvalidOperationException">The system has started no view.</exception>
     public Task RunViewAsync(string name, CancellationToken cancellationToken = default) =>
         FindViews(name).WaitForEndAsync(name, cancellationToken);
 
     /// <summary>
-    /// Checks that a view's rows do not depend on where its batches end. It builds the view in temporary
-    /// files, and offers it the events one at a time, in batches of several sizes, and last all at once. It
-    /// compares the rows after each batch of the first 100 events, and at the end. The journal and the
-    /// running view stay as they are.
+    /// Checks that a view's rows do not depend on how the events are batched. Builds the view in temporary
+    /// files several times: one event at a time, in batches of several sizes, and from a single batch.
+    /// Compares the rows after each batch within the first 100 events, and at the end. The journal and the
+    /// running view are not changed.
     /// </summary>
     /// <remarks>
-    /// As in a running view, a batch that fails or cannot stay whole comes one event at a time. The log says
-    /// so, and the check passes.
+    /// As in a running view, a batch that fails or has to be split is handled one event at a time. That is
+    /// logged, and does not fail the check.
     /// </remarks>
     /// <param name="name">The name of a view that this actor system has started.</param>
     /// <param name="events">
-    /// The events in the journal's order, as actors persist them. They pass the journal's adapters and
-    /// serializers, and get the offsets from 1 on.
+    /// The events in journal order, as actors would persist them. They go through the journal's event
+    /// adapters and serializers, and get offsets starting at 1.
     /// </param>
     /// <param name="cancellationToken">Ends the check.</param>
     /// <exception cref="ViewCheckException">
@@ -195,7 +198,8 @@ public sealed class JournalTestKit : IExtension
     private Task<PendingReminder?> FindFirstAsync(DateTimeOffset end, CancellationToken token) =>
         _node.Find<IReminderWork>()?.FindFirstAsync(end, token) ?? Task.FromResult<PendingReminder?>(null);
 
-    // Ends when the reminder is acknowledged or has failed. The journal tells nobody of either.
+    // Polls until the reminder is acknowledged or has failed, because the journal sends no notification of
+    // either.
     private async Task AwaitChangeAsync(
         PendingReminder reminder, DateTimeOffset end, TimeSpan timeout, CancellationToken token)
     {
@@ -225,7 +229,7 @@ public sealed class JournalTestKit : IExtension
 }
 
 /// <summary>
-/// Name it in <c>akka.extensions</c> in place of a call of <see cref="JournalTestKit.Get"/>.
+/// Add this type to <c>akka.extensions</c> as an alternative to calling <see cref="JournalTestKit.Get"/>.
 /// </summary>
 public sealed class JournalTestKitProvider : ExtensionIdProvider<JournalTestKit>
 {

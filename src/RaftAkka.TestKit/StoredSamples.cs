@@ -8,8 +8,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.TestKit;
 
 /// <summary>
-/// Checks that the present classes read what earlier releases stored. Each sample is a value in your test,
-/// and a file with the bytes that were written for it when it was added. Commit the files unchanged.
+/// Checks that the current classes can read what earlier releases stored. Each sample consists of a value in
+/// your test, and a file with that value as it was serialized when you added it. Commit the files unchanged.
 /// </summary>
 public sealed class StoredSamples
 {
@@ -18,10 +18,13 @@ public sealed class StoredSamples
     private readonly List<string> _warnings = [];
 
     /// <param name="directory">
-    /// The folder of the files, which holds nothing else. A relative path begins at the caller's source file.
+    /// The folder for the sample files, which must hold nothing else. A relative path is resolved against the
+    /// caller's source file.
     /// </param>
     /// <param name="callerPath">The compiler sets it.</param>
-    /// <exception cref="DirectoryNotFoundException">Neither that file nor the folder is found.</exception>
+    /// <exception cref="DirectoryNotFoundException">
+    /// Neither the source file nor the folder is found.
+    /// </exception>
     public StoredSamples(string directory, [CallerFilePath] string callerPath = "")
     {
         ArgumentException.ThrowIfNullOrEmpty(directory);
@@ -29,14 +32,16 @@ public sealed class StoredSamples
     }
 
     /// <summary>
-    /// What the last <see cref="Check"/> has found besides failures, such as a new file of static instances.
-    /// Each text begins with its sample's name. The check also logs them in its actor system.
+    /// The warnings of the last <see cref="Check"/>, for example that it wrote a new file of static
+    /// instances. Each begins with its sample's name. The check also logs them in its actor system.
     /// </summary>
     public IReadOnlyList<string> Warnings => [.. _warnings];
 
     /// <summary>Adds a sample.</summary>
     /// <param name="name">Its file's name without <c>.json</c>: letters, digits, '.', '-' and '_'.</param>
-    /// <param name="value">What the file must read as. Avoid default values in its members.</param>
+    /// <param name="value">
+    /// The value that the file must deserialize to. Avoid default values in its members.
+    /// </param>
     /// <exception cref="ArgumentException">The name is invalid, or another sample has it.</exception>
     public StoredSamples Add(string name, object value)
     {
@@ -53,13 +58,14 @@ public sealed class StoredSamples
     }
 
     /// <summary>
-    /// Reads each file, and compares all fields with those of its value. For a new sample it writes the file,
-    /// and fails this once, so that a build does not pass with a file that was never committed.
-    /// A second file keeps the fields of a sample's static instances, and a change of them fails, too.
+    /// Deserializes each file, and compares all fields with the sample's value. For a new sample, writes the
+    /// file and fails once, so that a build cannot pass with a file that was never committed. A second file
+    /// records the fields of the static instances in a sample, and the check also fails if those change.
     /// </summary>
     /// <param name="system">
-    /// An actor system with the application's serializers and its event mender. The mender gets an unreadable
-    /// file as event 1 of an id with the sample's name. A file for which it returns null needs no value.
+    /// An actor system with the application's serializers and its event mender (upcaster). The mender gets an
+    /// unreadable file as event 1, with the sample's name as the persistence id. If the mender returns null
+    /// for a file, that file needs no value in the test.
     /// </param>
     /// <param name="storedTypes">
     /// The types of events, snapshots and reminders. Each of their classes needs a sample. Subtypes are
@@ -103,7 +109,7 @@ public sealed class StoredSamples
 
     private string? ProblemOf(string name, object value, ExtendedActorSystem system)
     {
-        // Some file systems tell capitals apart, but the names of samples do not.
+        // Sample names are case-insensitive, but some file systems are case-sensitive.
         var stored = SampleFile.NamesIn(_directory)
             .FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase));
         var path = SampleFile.PathOf(_directory, stored ?? name);
@@ -162,7 +168,7 @@ public sealed class StoredSamples
     private static IEnumerable<ValuePart> PartsOf(object value, TypedValueSerializer typed) =>
         TypedValuesIn(value, typed).SelectMany(one => OwnPartsOf(one, typed));
 
-    // A member of type object holds a typed value with bytes of its own.
+    // The value itself, and the values in its members of type object, which are serialized separately.
     private static IEnumerable<object> TypedValuesIn(object value, TypedValueSerializer typed) => Types.Walk(
         [value],
         one => OwnPartsOf(one, typed).Where(at => at.Shape.Type == typeof(object)).Select(at => at.Value),
@@ -185,7 +191,8 @@ public sealed class StoredSamples
         }
     }
 
-    // Another serializer may know that a private field is a cache, so less is compared for it.
+    // Compares fewer fields for other serializers, which may deliberately skip a private field such as a
+    // cache.
     private static string? DifferenceOf(object value, object? read, ExtendedActorSystem system)
     {
         var shape = system.Serialization.FindSerializerFor(value) is TypedValueSerializer typed
@@ -197,7 +204,9 @@ public sealed class StoredSamples
     }
 }
 
-/// <summary>Samples that the present classes do not read as they were written, or that are missing.</summary>
+/// <summary>
+/// Thrown if samples are missing, or no longer deserialize to the values that were written.
+/// </summary>
 public sealed class StoredSamplesException : Exception
 {
     internal StoredSamplesException(
@@ -206,6 +215,8 @@ public sealed class StoredSamplesException : Exception
             + string.Concat(warnings.Select(text => $"\nWarning for {text}"))) =>
         Problems = problems;
 
-    /// <summary>One text for each sample or class, which begins with its name.</summary>
+    /// <summary>
+    /// One message per failed sample or class, beginning with the sample's or class's name.
+    /// </summary>
     public IReadOnlyList<string> Problems { get; }
 }

@@ -7,8 +7,9 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>
-/// The rules for membership changes (§6): one change at a time, voters change through a joint configuration, and every
-/// decision needs the majorities of the decider's current configuration.
+/// The rules for membership changes (§6): one change at a time, voters change through a joint configuration,
+/// and each election or commit needs a quorum of the configuration that the candidate or leader has in
+/// effect.
 /// </summary>
 internal sealed partial class ProtocolChecks
 {
@@ -20,7 +21,8 @@ internal sealed partial class ProtocolChecks
     private readonly Dictionary<ServerId, ClusterView> _views = [];
     private readonly Dictionary<ServerId, ClusterView> _passedOn = [];
 
-    // The members that leaders have named to servers that asked to join. Leaders may differ about an uncommitted index.
+    // The configurations that leaders have sent in replies to join requests. An index can have several,
+    // because leaders may disagree about an uncommitted entry.
     private readonly Dictionary<(string Host, LogIndex Index), List<Configuration>> _namedByLeaders = [];
 
     /// <summary>The latest configuration that is known to be committed.</summary>
@@ -40,7 +42,8 @@ internal sealed partial class ProtocolChecks
         && _servers.Values.All(server => _configurations.Latest(server.Submitted).Entry.Index <= CommittedIndex);
 
     /// <summary>
-    /// Whether members have this configuration in effect, and none of them waits for its promotion.
+    /// Whether the given configuration is not joint, and none of its members has an uncommitted
+    /// configuration.
     /// </summary>
     public bool IsMembershipSettledFor(Configuration members) => !members.IsJoint
         && _servers.Values.All(server => members.Find(server.Server) is null
@@ -52,7 +55,9 @@ internal sealed partial class ProtocolChecks
     public bool WasAdmitted(ServerId server, DiskId disk) =>
         WasCommitted(members => members.Find(server)?.Disk == disk);
 
-    /// <summary>Whether configurations have named a disk for a server, and never this one.</summary>
+    /// <summary>
+    /// Whether committed configurations list the server, but always with a disk other than this one.
+    /// </summary>
     public bool HasOnlyOtherDisks(ServerId server, DiskId disk) =>
         !WasAdmitted(server, disk) && !WasAdmitted(server, DiskId.Unknown)
         && History.Exists(members => members.Find(server) is not null);
@@ -60,8 +65,9 @@ internal sealed partial class ProtocolChecks
     public bool WasFullMember(ServerId server) =>
         WasCommitted(members => members.Find(server)?.Role is MemberRole.Voter or MemberRole.Replica);
 
-    // The history shows a commit only once a server applies it, which may wait for a slow disk. Copies that a
-    // later leader has made commit nothing (figure 8), so only servers that are still in the term count.
+    // Checks the logs as well as History, which shows a commit only once a server applies it, and a slow disk
+    // can delay that. Replication by a later leader commits nothing (Raft paper, figure 8), so a voter counts
+    // only if it has promised nothing in a later term.
     private bool WasCommitted(Predicate<Configuration> matches) =>
         History.Exists(matches) || _servers.Values.Any(server =>
             _configurations.Latest(server.Submitted) is var (entry, latest) && matches(latest)
@@ -122,7 +128,8 @@ internal sealed partial class ProtocolChecks
             $"{leader.Server} goes from {old} of {before} to {next} in {entry.Id}");
     }
 
-    // An entry of the leader's own term is on the configuration's majorities, and so are all earlier entries.
+    // Whether the entry is committed: it, or a later entry, is of the leader's term and is durable on a
+    // quorum.
     private bool IsDecided(
         ServerShadow leader, EntryId entry, Configuration configuration, Term term, Func<ServerId, bool>? counts = null)
     {
@@ -224,7 +231,7 @@ internal sealed partial class ProtocolChecks
             $"{candidate} campaigns in term {term} of {configuration}, where {string.Join(' ', agree.Order())} agreed");
     }
 
-    // By the configuration from which voters changed to the one in effect.
+    // Whether the server was a voter before the most recent change of voters.
     private bool VotedBefore(ServerId server, ShadowLog log, LogIndex index)
     {
         var (entry, latest) = _configurations.At(log, index);
@@ -269,8 +276,9 @@ internal sealed partial class ProtocolChecks
     private static bool PrecedesJoining(ServerId server, Configuration configuration) =>
         configuration.Find(server) is null && !configuration.Removed.Contains(server);
 
-    // Members from before a server joined may be those of a copy's original, so it keeps what it has told:
-    // its settings, what a leader has answered to it, or members that include it.
+    // Configurations from before a server joined may belong to the cluster that this one was copied from. So
+    // the server keeps reporting members from elsewhere: its settings, a leader's reply to its join request,
+    // or a configuration that includes it.
     private bool IsFromOutsideTheLog(ServerId server, ClusterView view, MemberAddress[] told) =>
         (view.MembersIndex == LogIndex.Zero && told.All(member =>
             member.Server == server || MembersInSettings(server).Any(listed => listed.Address == member.Address)))
@@ -279,8 +287,8 @@ internal sealed partial class ProtocolChecks
         || _configurations.All.Any(real =>
             real.Find(server) is not null && (Says(real, told) || IsDisplacedView(server, real, told)));
 
-    // A server whose settings give it another address than its log may be a copy. It tells the
-    // addresses in its settings, and those of members that were added or moved since its start.
+    // A server whose address in its settings differs from the one in its log may be a clone. It reports the
+    // addresses from its settings, plus the addresses of members that were added or moved since it started.
     private bool IsDisplacedView(ServerId server, Configuration configuration, MemberAddress[] told)
     {
         var listed = MembersInSettings(server);
@@ -292,7 +300,8 @@ internal sealed partial class ProtocolChecks
                 && (IsListed(member.Server, member.Address) || logged.Address == member.Address));
     }
 
-    // The other server may lose its entry later, if that was not on its disk yet.
+    // Whether the view came from another server. Remembers the view, because that server may lose the
+    // configuration entry later if the entry was not durable yet.
     private bool IsPassedOn(ServerId server, ClusterView view, MemberAddress[] told, EntryId latest)
     {
         if (HeardElsewhere(view.MembersIndex, latest).Any(other => Says(other, told)))
@@ -305,9 +314,10 @@ internal sealed partial class ProtocolChecks
             && earlier.MembersIndex == view.MembersIndex && earlier.Members.SequenceEqual(view.Members);
     }
 
-    // A refused server passes on the view of the server that refused it. That view comes from the other server's log, or
-    // from its snapshot, which names its last entry instead of the configuration's. At the same index, that entry has replaced
-    // the refused server's own.
+    // A rejected server reports the view of the server that rejected it. That view comes from the other
+    // server's log, or from its snapshot, in which case its index is the snapshot's last index. If both
+    // servers have an entry at that index, the one with the higher term has replaced the rejected server's
+    // entry.
     private IEnumerable<Configuration> HeardElsewhere(LogIndex index, EntryId latest) =>
         from other in _servers.Values
         where other.Submitted.LastIndex >= index

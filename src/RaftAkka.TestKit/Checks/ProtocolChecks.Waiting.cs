@@ -6,14 +6,16 @@ namespace RaftAkka.TestKit.Checks;
 /// <summary>The queues of a server stay within their documented limits, regardless of slow disks and peers.</summary>
 internal sealed partial class ProtocolChecks
 {
-    // The allowance above a limit: the message or command that reaches it, and a leader's entries other than commands.
+    // A queue may exceed its limit by the message or command that reaches the limit, and by a leader's
+    // entries that are not commands.
     private const long MessageSlack = 64 * 1024;
     private const long CommandSlack = 8 * 1024;
 
-    // A leader below its limit accepts a batch of any size. Beyond a large one, this allows for its own entries.
+    // A leader below its limit accepts a batch of any size. This is the slack, on top of such a batch, for
+    // the leader's own entries.
     private const long OwnEntriesSlack = 1024;
 
-    // While a server handles a LogWritten: the number of acceptances that may have waited for it.
+    // While a server handles a LogWritten: how many more AppendAccepted replies it may send.
     private (ServerId Server, long Left)? _releases;
 
     /// <summary>The most bytes of records that may wait for a server's disk (unsynced-bytes-max).</summary>
@@ -27,7 +29,8 @@ internal sealed partial class ProtocolChecks
     {
         _releases = null;
 
-        // One more: the acceptance that waits for the term's own write may have queued behind that for a later one.
+        // Allow one extra reply: one that waits only for the write of the term may be queued behind a reply
+        // that waits for a later write.
         if (message is LogWritten written) _releases = (server, _servers[server].Hear(written) + 1);
     }
 

@@ -27,7 +27,10 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     /// <summary>The log that must be on disk.</summary>
     public ShadowLog Durable { get; private set; } = new();
 
-    /// <summary>The acknowledged log at the time when the disk was lost; null before. Answers from that time may still arrive.</summary>
+    /// <summary>
+    /// The durable log at the time of each loss of data on disk. Acknowledgements from before a loss may
+    /// still be in flight.
+    /// </summary>
     public IReadOnlyList<ShadowLog> LostWithDisks => _lostWithDisks;
 
     /// <summary>The hard state as it was promised to be on disk.</summary>
@@ -39,7 +42,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     /// <summary>How often the server has recovered.</summary>
     public int Recoveries { get; private set; }
 
-    /// <summary>What the running server has given its machine.</summary>
+    /// <summary>The last index that the running server has passed to its state machine.</summary>
     public LogIndex Fed { get; set; }
 
     /// <summary>The newest snapshot that was promised to be on disk.</summary>
@@ -54,7 +57,9 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     /// <summary>The bytes of entries that are on their way to the disk.</summary>
     public long WaitingBytes => _pending.Sum(write => (long)write.Entries.RecordBytes);
 
-    /// <summary>The sizes of the entries of the present term that the running server has not given its machine.</summary>
+    /// <summary>
+    /// The sizes of the current term's entries that the state machine has not received yet.
+    /// </summary>
     public (long Total, int Largest) UnfedBytes
     {
         get
@@ -141,8 +146,8 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     }
 
     /// <summary>
-    /// Whether the server may have recovered this state: all acknowledged writes, and any prefix of the pending ones. On a
-    /// full disk, a base may have overtaken earlier writes.
+    /// Whether this is a valid result of recovery: all acknowledged writes, and any prefix of the pending
+    /// ones. On a full disk, a compaction may have been written before writes that were queued earlier.
     /// </summary>
     public bool MayRecover(LogOpened opened)
     {
@@ -165,7 +170,8 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 
         foreach (var write in _pending)
         {
-            // One write is several records; a crash may leave the first ones, in either order.
+            // A write has several records, of which a crash may leave a prefix. The hard state may be written
+            // before or after the entries.
             var (before, after) = (state, write.HardState ?? state);
             state = after;
             if (write.Base is { } @base) log.CompactTo(@base, committed);
@@ -182,7 +188,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 
         return false;
 
-        // The control file's copy of term and vote may have overtaken entries.
+        // The control file's copy of the term and vote may have become durable before earlier entries did.
         bool IsIt() => log.Matches(terms, opened.Tail) && (state == opened.HardState
             || (opened.Doubt == opened.HardState.Term && _pending.Any(write => write.HardState == opened.HardState)));
     }

@@ -5,8 +5,9 @@ using RaftAkka.Protocol.Messages.Clients;
 namespace RaftAkka.TestKit.Faults;
 
 /// <summary>
-/// Requests of every kind from a stranger that is no client of this cluster: without an introduction, or with a name that is too
-/// long or another client's. Administrators' requests name another cluster, because with the right name they would be valid.
+/// Forges client requests of every kind from a host that is not a client of this cluster. The host either
+/// skips the handshake, or uses a name that is too long or belongs to another client. Admin requests carry
+/// another cluster's name, because with the right name they would be valid.
 /// </summary>
 internal static class ClientForgeries
 {
@@ -78,7 +79,8 @@ internal static class ClientForgeries
 
     private static ContinueBackup More(Forger forger) => new(forger.Near(0));
 
-    // Servers create it themselves; from a client, it only gets that client an answer.
+    // Normally only a server creates this message. If a client sends it, the only effect is a reply to that
+    // client.
     private static RequestDenied Denied(Forger forger) => new(Number(forger), "forged");
 
     private static long Number(Forger forger) => forger.Dice.Chance(0.9) ? forger.Dice.Below(int.MaxValue) : forger.Near(1);

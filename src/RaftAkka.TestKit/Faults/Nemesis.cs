@@ -5,7 +5,7 @@ using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.TestKit.Faults;
 
-/// <summary>Causes the faults of a world's plan, until it has to heal them.</summary>
+/// <summary>Injects the faults of a world's <c>FaultPlan</c>, until <c>Heal</c> ends them.</summary>
 internal sealed class Nemesis
 {
     private readonly World _world;
@@ -23,13 +23,13 @@ internal sealed class Nemesis
     /// <summary>Whether all faults have ended, and no new ones start.</summary>
     public bool IsOver { get; private set; }
 
-    /// <summary>How often each strike hit.</summary>
+    /// <summary>How often each kind of fault was injected.</summary>
     public SortedDictionary<string, long> Hits { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Changes the members; null if they do not change.</summary>
     public Operator? Operator { get; private set; }
 
-    /// <summary>Sends forged messages; null if there is no stranger.</summary>
+    /// <summary>The host that sends forged messages; null if the plan has none.</summary>
     public ForgingHost? Stranger { get; private set; }
 
     /// <summary>The greedy client; null if there is none.</summary>
@@ -55,7 +55,7 @@ internal sealed class Nemesis
         MembershipRules.Decide(_world.Protocol.Members, true, true, changes) is MembershipDecision.Accepted next
         && IsSafe(next.Next.Members, null);
 
-    /// <summary>Another server is set up, with everything that this world does to servers.</summary>
+    /// <summary>Adds a server, with the same disk and clock faults as the other servers.</summary>
     public SimulatedServer AddServer()
     {
         var server = _world.AddServer();
@@ -130,7 +130,10 @@ internal sealed class Nemesis
         _world.Events.Add("nemesis", $"leaves the disk of {leader.Id} sick");
     }
 
-    /// <summary>Whether an election may need all voters, so that it rightly waits for one with a sick disk.</summary>
+    /// <summary>
+    /// Whether a voter may be doubtful. An election may then need all voters, so it is correct for it to wait
+    /// for a voter with a failing disk.
+    /// </summary>
     public bool HasDoubtfulVoter => _world.Servers.Any(server =>
         server is { MayBeDoubtful: true, IsDamaged: false } && _world.Protocol.Members.IsVoter(server.Id));
 

@@ -14,8 +14,8 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.TestKit.Worlds;
 
 /// <summary>
-/// Puts messages into words for traces. Only what the seed decides: no references, whose numbers are drawn anew by
-/// every process.
+/// Formats messages for traces. The text must depend only on the seed, so it omits actor references, whose
+/// uids are random in every process.
 /// </summary>
 internal static class Describe
 {

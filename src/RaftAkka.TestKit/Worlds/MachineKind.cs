@@ -10,7 +10,10 @@ internal sealed record MachineKind(Func<World, ServerId, IStateMachine> Create, 
     /// <summary>A command for forged messages. The checks of the workload should notice if it is applied.</summary>
     public byte[] ForgedCommand { get; init; } = [.. "forged"u8];
 
-    /// <summary>Whether the machine leaves the bytes of <see cref="TroublesomeQueries"/> to the simulator.</summary>
+    /// <summary>
+    /// Whether the simulator may intercept the queries of <see cref="TroublesomeQueries"/>, because the state
+    /// machine does not use those byte sequences.
+    /// </summary>
     public bool HasTroublesomeQueries { get; init; }
 
     /// <summary>Whether ticks may change the state in this workload, so that the checks have to count them.</summary>

@@ -40,7 +40,7 @@ internal sealed class SimulatedClient
             ServerTimeout = dice.Pick(world.Settings.ServerTimeouts),
         };
 
-        // With the usual pauses, few reads of a short and hostile run would have witnesses.
+        // With the default settings, few reads in a short run with many faults would use witnesses.
         if (isEager)
             settings = settings with { ReadsBeforeWitnesses = 1, WitnessInterval = TimeSpan.FromMilliseconds(10) };
 
@@ -59,7 +59,7 @@ internal sealed class SimulatedClient
     public void Call(ClientCallKind kind, byte[] body, TimeSpan timeout, Action<ReadOnlyMemory<byte>?, Exception?> answered) =>
         Call(new ClientCall(kind, body, timeout), answered);
 
-    /// <summary>Starts a query with a given consistency.</summary>
+    /// <summary>Starts a call that the caller has created, such as a query with a given consistency.</summary>
     public void Call(ClientCall call, Action<ReadOnlyMemory<byte>?, Exception?> answered)
     {
         _waiting.Add(new Waiting(call, answered));
@@ -73,7 +73,7 @@ internal sealed class SimulatedClient
     public void NoticeLostConnection(Address to) => _host.Run(() => _host.System.EventStream.Publish(
         new DisassociatedEvent(_host.Address, to, inbound: false)));
 
-    // Any two draws differ, and a run with the same seed draws the same.
+    // The tokens are unique, but reproducible from the seed.
     private static Func<SessionToken> DrawToken(Random random) =>
         () => new SessionToken((ulong)random.NextInt64(), (ulong)random.NextInt64(1, long.MaxValue));
 

@@ -59,7 +59,9 @@ internal sealed class SimulatedServer
     /// <summary>The members in the settings of a joining server; null for an initial member.</summary>
     public IReadOnlyList<MemberAddress>? Joins { get; init; }
 
-    /// <summary>The members that an operator has written into its settings since; null if there are none.</summary>
+    /// <summary>
+    /// The members that an operator has later put into its settings; null if they are unchanged.
+    /// </summary>
     public IReadOnlyList<MemberAddress>? Named { get; set; }
 
     /// <summary>The founding id that is noted beside its log.</summary>
@@ -77,7 +79,7 @@ internal sealed class SimulatedServer
     /// <summary>How fast its clock runs, from its next start on.</summary>
     public double ClockRate { get; set; } = 1;
 
-    /// <summary>How far its calendar is ahead, from its next start on.</summary>
+    /// <summary>How far its wall clock is ahead, from its next start on.</summary>
     public TimeSpan CalendarOffset { get; set; }
 
     /// <summary>The probability that a clock read is delayed, from the next start on.</summary>
@@ -111,10 +113,12 @@ internal sealed class SimulatedServer
     /// <summary>Whether a fault has destroyed snapshots, so that the server may find none, or an old one.</summary>
     public bool IsStateDamaged { get; set; }
 
-    /// <summary>Whether the server has refused to start with its damaged disk, as it may.</summary>
+    /// <summary>
+    /// Whether the server has refused to start because its disk is damaged, which is allowed.
+    /// </summary>
     public bool HasRefused => IsDamaged && Failure is not null && !_world.Settings.Node.Heals;
 
-    /// <summary>Whether the log was stopped in order, and has not been opened since.</summary>
+    /// <summary>Whether the log was shut down cleanly, and has not been opened since.</summary>
     public bool HasStoppedInOrder { get; private set; }
 
     /// <summary>Whether the log has been doubtful since the last start.</summary>
@@ -147,7 +151,9 @@ internal sealed class SimulatedServer
     public bool MayFailOf(Exception cause) => IsTheDisks(cause)
         || (cause is UnusableLogException && (IsDamaged || Disk.Counts.Flips > 0 || SnapshotReadsFailed));
 
-    /// <summary>Whether it was the disk that failed, or the process that ended while it used it.</summary>
+    /// <summary>
+    /// Whether the cause is a disk failure, or the death of the process during a disk operation.
+    /// </summary>
     public static bool IsTheDisks(Exception? cause) =>
         cause is not null && (cause is DiskException or ProcessDiedException || IsTheDisks(cause.InnerException));
 
@@ -205,7 +211,7 @@ internal sealed class SimulatedServer
         _world.Events.Add(Name, "loses its power");
     }
 
-    /// <summary>Stops the node in order, and then calls an action, which must end the process.</summary>
+    /// <summary>Stops the node cleanly, and then calls an action, which must end the process.</summary>
     public void Stop(Action stopped)
     {
         if (Host is { } host && Resolve(host, "log") is var log && ActorTree.IsLocalActor(log))
@@ -243,7 +249,9 @@ internal sealed class SimulatedServer
         return true;
     }
 
-    /// <summary>The actor that takes messages of this kind, if the process runs and has it.</summary>
+    /// <summary>
+    /// The actor that receives messages from peers, or from clients; null if it is not running.
+    /// </summary>
     public (Host Host, IActorRef Actor)? Receiver(bool forPeers)
     {
         if (Host is not { } host) return null;
@@ -273,10 +281,10 @@ internal sealed class SimulatedServer
     private long _segmentsEver;
     private long _failedReadsBefore;
 
-    // Since the running process started.
+    // Whether snapshots are damaged, or a snapshot read has failed since the running process started.
     private bool SnapshotReadsFailed => IsStateDamaged || SnapshotDisk.Counts.FailedReads > _failedReadsBefore;
 
-    // With the process, and whenever its node has stopped all actors to start them again.
+    // Called when the process starts, and whenever its node restarts all actors.
     private void BeginLife()
     {
         (_machine, Applied, HasOpenedLog) = (_world.Machine.Create(_world, new ServerId(Name)), 0, false);
@@ -335,7 +343,7 @@ internal sealed class SimulatedServer
         return _world.Break.Machine(_world.Machine.HasTroublesomeQueries ? new TroublesomeQueries(machine, _world) : machine);
     }
 
-    // Sends are seen where they arrive or get lost.
+    // Traces only disk operations. Messages are traced when they arrive or are lost.
     private void OnStep(string what, string? about)
     {
         if (about is not null) _world.Events.Add($"{Name} disk", what, about);
@@ -357,7 +365,7 @@ internal sealed class SimulatedServer
         {
             case WriteLog write: _world.Protocol.OnWrite(Id, write); break;
             case LogWritten written: _world.Protocol.OnWritten(Id, written); break;
-            // What the server tells its node; the node passes it on, later.
+            // Only the server's own message to its node counts. The node forwards a copy later.
             case ViewChanged changed when IsNode(receiver): _world.Protocol.OnView(Id, changed.View); break;
             case LogOpened opened:
                 (IsDoubtful, HasStoppedInOrder, HasOpenedLog) = (opened.Doubt != Term.Zero, false, true);

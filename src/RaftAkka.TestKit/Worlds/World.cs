@@ -53,7 +53,9 @@ internal sealed class World
 
     public Violations Violations { get; }
 
-    /// <summary>The clients that lose each server's first notice of a term's leader, until the faults end.</summary>
+    /// <summary>
+    /// The clients that miss each server's first announcement of a term's leader, until the faults end.
+    /// </summary>
     public HashSet<string> MissingNotices { get; } = [];
 
     public ProtocolChecks Protocol { get; private set; }
@@ -65,7 +67,9 @@ internal sealed class World
     /// <summary>Whether the cluster was torn down and not recreated yet.</summary>
     public bool IsTornDown { get; private set; }
 
-    /// <summary>Whether the faults have ended, and also the writes that hung then.</summary>
+    /// <summary>
+    /// Whether the faults have ended, and the writes that were hanging at that time have finished.
+    /// </summary>
     public bool HasHealed { get; set; }
 
     /// <summary>How often a query threw.</summary>
@@ -124,8 +128,8 @@ internal sealed class World
     public static string AddressAt(string name) => $"{name}:{HostConfig.Port}";
 
     /// <summary>
-    /// The founding id of every cluster of a world without healing, whose clients therefore go on with a new
-    /// cluster, as those of earlier releases do. Otherwise null.
+    /// Without healing, the fixed founding id that every cluster in this world gets, so that clients carry on
+    /// with a recreated cluster as clients of earlier releases do. Null with healing.
     /// </summary>
     public FoundingId? Founding => Settings.Node.Heals ? null : Settings.Founding;
 
@@ -154,8 +158,8 @@ internal sealed class World
     }
 
     /// <summary>
-    /// Sets up another server, with an empty disk: to join, if the cluster takes it. It is given the addresses
-    /// of the members as they are now.
+    /// Creates a server with an empty disk, which can join once the cluster adds it. Its settings list the
+    /// current members' addresses.
     /// </summary>
     public SimulatedServer AddServer()
     {
@@ -173,7 +177,7 @@ internal sealed class World
         IsTornDown = true;
         foreach (var server in Servers) server.LosePower("for good");
 
-        // This includes removed servers, because initial members return.
+        // Wipe removed servers too, because a removed initial member is part of the recreated cluster.
         foreach (var server in _servers.Values)
         {
             server.Disk.Wipe();
@@ -184,8 +188,8 @@ internal sealed class World
     }
 
     /// <summary>
-    /// Recreates the cluster with its initial servers, names and addresses. Only one promise carries over: no old session
-    /// is valid in the new cluster.
+    /// Recreates the cluster with its initial servers, names and addresses. The only guarantee that spans
+    /// both clusters is that no old session is valid in the new one.
     /// </summary>
     public void SetUpAnew()
     {
@@ -213,7 +217,9 @@ internal sealed class World
         message is KeepAliveReply { View.Leader: not null } notice && MissingNotices.Contains(to.Name)
         && !HasHealed && _missed.Add((to.Name, sender.Path.Address, notice.View.Term));
 
-    /// <summary>Runs until something is wrong, a number of steps are done, or nothing is left to do in time.</summary>
+    /// <summary>
+    /// Runs for the given simulated time, but stops early at a violation or at the step limit.
+    /// </summary>
     public void Run(TimeSpan time, long stepsMax = long.MaxValue) => RunUntil(() => false, time, stepsMax);
 
     /// <returns>Whether the condition became true in time and without a violation.</returns>
@@ -248,12 +254,13 @@ internal sealed class World
 
     internal void OnHandling(string host, IActorRef owner, Envelope envelope)
     {
-        // Akka numbers its own actors across all systems of the process, so the seed does not decide their names.
+        // Do not trace system actors. Akka numbers them across all actor systems of the process, so their
+        // names are not reproducible from the seed.
         if (owner.Path.Elements[0] != "user") return;
         Events.Add($"{host} {owner.Path.Name}", "<-", envelope.Message);
     }
 
-    /// <summary>A process is gone: its sockets close, which the others mostly notice.</summary>
+    /// <summary>A process has died. Its sockets close, and each other server probably notices that.</summary>
     internal void OnHostGone(Host host)
     {
         Remoting.Forget(host);
@@ -285,7 +292,8 @@ internal sealed class World
         Violations.Report("no actor fails", $"{host}: {Words(cause)}");
     }
 
-    // The outermost message may hold a reference, whose number no seed decides; the innermost says what happened.
+    // Uses the innermost exception, which says what happened. An outer message may contain an actor
+    // reference, whose uid is not reproducible from the seed.
     private static string Words(Exception cause)
     {
         while (cause.InnerException is { } inner) cause = inner;
