@@ -17,7 +17,9 @@ internal static class NodeProgram
         if (args is ["node", ..]) SpareThreads.StartInOwnProcess();
     }
 
-    /// <summary>The streams of this process; null, after a message, if an argument is no text.</summary>
+    /// <summary>
+    /// Opens the standard streams. Prints an error and returns null if an argument is not UTF-8.
+    /// </summary>
     public static ToolConsole? OpenConsole(string name, string[] args)
     {
         // The tool reads and writes UTF-8, and a console of Windows starts with another code page.
@@ -36,7 +38,9 @@ internal static class NodeProgram
 
     /// <param name="name">The program's name.</param>
     /// <param name="args">The command line.</param>
-    /// <param name="verbs">Makes the verbs, from the streams and the token that signals cancel.</param>
+    /// <param name="verbs">
+    /// Creates the subcommands, given the console and a token that signals cancel.
+    /// </param>
     /// <returns>The exit status.</returns>
     public static async Task<int> RunAsync(
         string name, string[] args, Func<ToolConsole, CancellationToken, CommandLine> verbs)
@@ -44,7 +48,8 @@ internal static class NodeProgram
         TuneProcess(args);
         UnixSignals.IgnoreFileSize();
 
-        // A verb on files survives a crash, and a signal must end it at once, also at its question.
+        // Subcommands that work on files get no signal handler. They are crash-safe, and a signal must end
+        // them immediately, even at a confirmation prompt.
         using var signals = args is ["inspect" or "recover" or "restore", ..] ? null : new StopSignals();
         var stop = signals?.Token ?? CancellationToken.None;
         return OpenConsole(name, args) is { } console

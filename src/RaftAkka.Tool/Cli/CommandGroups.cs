@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace RaftAkka.Tool.Cli;
 
-/// <summary>The headings under which the help on a terminal lists the commands of both tools.</summary>
+/// <summary>The headings that group the subcommands of both tools in the help text on a terminal.</summary>
 internal static class CommandGroups
 {
     private static readonly (string Title, string Commands)[] All =

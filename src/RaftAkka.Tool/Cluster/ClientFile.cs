@@ -12,7 +12,7 @@ namespace RaftAkka.Tool.Cluster;
 /// <param name="Config">The whole file, including Akka's settings, and the environment's secret.</param>
 internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
 {
-    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    /// <summary>Warnings about settings that look wrong, but may be intended.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
@@ -47,7 +47,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
         };
     }
 
-    // Before the file is checked: it need not contain what the command line does.
+    // Apply the overrides before validation, because the file may omit what the command line provides.
     private static Config WithOverrides(Config file, ClientTarget target)
     {
         var given = new List<string>();

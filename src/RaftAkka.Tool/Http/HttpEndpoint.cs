@@ -33,7 +33,8 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     // More than the viewers of the live page and the collectors of metrics need. Each connection costs memory.
     private const int ConnectionsMax = 200;
 
-    // Otherwise one host could keep health checks out, and Kubernetes would stop the server. A proxy for all viewers needs 32.
+    // Without a limit per host, one host could block the health checks, and Kubernetes would stop the server.
+    // A proxy that serves all viewers needs 32 connections.
     private const int ConnectionsPerHostMax = ConnectionsMax / 4;
 
     private const string ForeignHost =
@@ -54,7 +55,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     public static MeterProvider CollectMetrics() =>
         Sdk.CreateMeterProviderBuilder().AddMeter(RaftTelemetry.MeterName, RuntimeMeter).AddPrometheusExporter().Build();
 
-    /// <summary>Starts to answer.</summary>
+    /// <summary>Starts serving HTTP.</summary>
     /// <param name="addresses">The addresses to listen on.</param>
     /// <param name="metrics">The result of <see cref="CollectMetrics"/>.</param>
     /// <param name="health">The health of the node.</param>
@@ -79,7 +80,9 @@ internal sealed class HttpEndpoint : IAsyncDisposable
             address, LiveFeed.Of([new("", cluster.Name, Group: "", cluster.ObserveAsync)], text => text),
             overview: null);
 
-    /// <summary>The same for several groups, and with a journal's <see cref="LivePage.Overview"/>.</summary>
+    /// <summary>
+    /// Serves only the live page, for several groups and a journal's <see cref="LivePage.Overview"/>.
+    /// </summary>
     public static async Task<HttpEndpoint> StartPageAsync(
         string? address, List<LiveFeed> feeds, Func<Task<byte[]>>? overview)
     {
@@ -128,7 +131,10 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         }
     }
 
-    /// <summary>Finds out where to listen, and that it is possible, before the server starts and changes its data.</summary>
+    /// <summary>
+    /// Resolves the address and checks that it can be bound. Call it before the server starts and changes its
+    /// data.
+    /// </summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
     public static Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address) => EtcdEndpoint.FindFreeAsync(address, CannotListen);
@@ -141,7 +147,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Otherwise, the open connections of viewers would delay the end.
+        // Disconnect the viewers first, or their open connections would delay the shutdown.
         _feeds.ForEach(feed => feed.Dispose());
         await _web.DisposeAsync();
     }

@@ -12,8 +12,8 @@ internal sealed record ObservedGroup(
     Func<StatusCall, CancellationToken, Task<ClusterStatus>> AskAsync);
 
 /// <summary>
-/// Observes the cluster every second for all viewers together. It also does so without viewers, so that a page opens
-/// with the recent events.
+/// Polls the cluster's status once a second, for all viewers together. It polls even without viewers, so that
+/// a newly opened page shows the recent events.
 /// </summary>
 /// <param name="history">What is known of the cluster.</param>
 /// <param name="ask">Asks the cluster for its status.</param>
@@ -23,7 +23,9 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     /// <summary>The maximum number of viewers.</summary>
     public const int ViewersMax = 32;
 
-    /// <summary>A viewer that is this many events behind is dropped, so that it does not keep more of them in memory.</summary>
+    /// <summary>
+    /// A viewer that falls this many events behind is dropped, to limit the events kept in memory.
+    /// </summary>
     public const int EventsBehindMax = 10;
 
     /// <summary>A server that does not answer within this time is shown as silent.</summary>
@@ -36,19 +38,19 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     private volatile ClusterPicture? _latest;
     private volatile bool _isDisposed;
 
-    /// <summary>The time between two pictures.</summary>
+    /// <summary>The time between two polls of the cluster's status.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Asks the local server for what only it knows; null leaves that out.</summary>
+    /// <summary>Fetches the details that only the local server knows; null to omit them.</summary>
     public Func<Task<LocalPicture>>? AskLocal { get; init; }
 
-    /// <summary>What a page with several groups calls this one.</summary>
+    /// <summary>This group's title on a page that shows several groups.</summary>
     public string Title { get; init; } = "";
 
     /// <summary>The name of the Raft group.</summary>
     public string Group { get; init; } = "";
 
-    /// <summary>The feeds of such a page, including this one.</summary>
+    /// <summary>On a page that shows several groups, all of their feeds, including this one.</summary>
     public IReadOnlyList<LiveFeed> Groups { get; init; } = [];
 
     private GroupPicture Summary => _latest is { } latest
@@ -61,7 +63,7 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
         : new(Title, null, null) { Group = Group };
 
     /// <summary>The feeds of a page that shows some groups as their clients see them.</summary>
-    /// <param name="groups">The page shows the first, unless its address names another.</param>
+    /// <param name="groups">The groups. The page shows the first, unless its URL selects another.</param>
     /// <param name="reword">See <see cref="ClusterHistory.Reword"/>.</param>
     public static List<LiveFeed> Of(IReadOnlyList<ObservedGroup> groups, Func<string, string> reword)
     {
@@ -82,8 +84,10 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     public void Start() => _ = Task.Run(ObserveAsync);
 
     /// <summary>Adds a viewer. Dispose it when it leaves.</summary>
-    /// <param name="loadAfter">The viewer already has the load up to this Unix time, in milliseconds.</param>
-    /// <returns>Null if there are too many.</returns>
+    /// <param name="loadAfter">
+    /// The viewer already has the load samples up to this Unix time in milliseconds.
+    /// </param>
+    /// <returns>Null if there are too many viewers.</returns>
     public Viewer? TryJoin(long loadAfter = 0)
     {
         lock (_lock)

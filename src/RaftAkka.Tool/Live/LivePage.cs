@@ -6,7 +6,7 @@ using Microsoft.Net.Http.Headers;
 namespace RaftAkka.Tool.Live;
 
 /// <summary>Serves the live page: its files, and its events.</summary>
-/// <param name="feeds">One for each group. The page shows the first, unless its address names another.</param>
+/// <param name="feeds">One for each group. The page shows the first, unless its URL selects another.</param>
 internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
 {
     // Everything comes from this server, and no other page may embed this one.
@@ -34,7 +34,7 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
     /// <summary>Returns the JSON of the journal's panels; null for a page without a journal.</summary>
     public Func<Task<byte[]>>? Overview { get; init; }
 
-    /// <summary>Answers with a document that no browser or proxy may keep.</summary>
+    /// <summary>Sends a JSON response that no browser or proxy may cache.</summary>
     public static async Task SendJsonAsync(HttpContext context, byte[] json)
     {
         context.Response.ContentType = "application/json; charset=utf-8";
@@ -78,9 +78,10 @@ internal sealed class LivePage(params IReadOnlyList<LiveFeed> feeds)
     }
 
     /// <summary>
-    /// Sends the events of the group that the request names, until the viewer leaves. With the parameter
-    /// <c>after</c>, a Unix time in milliseconds, it only sends one picture and the history, whose load
-    /// begins after that time. The page polls so, because all tabs of a browser share six connections.
+    /// Streams the events of the requested group until the viewer disconnects. With the query parameter
+    /// <c>after</c>, a Unix time in milliseconds, it sends only the current status and the history, with the
+    /// load samples after that time. The page polls in this way, because all tabs of a browser share six
+    /// connections.
     /// </summary>
     public static async Task SendEventsAsync(HttpContext context, IReadOnlyList<LiveFeed> feeds)
     {

@@ -8,7 +8,7 @@ namespace RaftAkka.Tool.Live;
 /// <summary>Lists a group's problems, with one entry for each server and one for the backups.</summary>
 internal static class ServerFindings
 {
-    /// <summary>What the leader says about a silent server belongs to the entry of that server.</summary>
+    /// <summary>The leader's advice about an unresponsive server is listed under that server.</summary>
     public static IEnumerable<Finding> Of(IReadOnlyList<ServerPicture> servers)
     {
         var silent = servers.Where(server => server is { IsAsked: true, SilentSeconds: not null }).ToList();
@@ -33,7 +33,8 @@ internal static class ServerFindings
             !BackupProblems.Includes(text) && !silent.Exists(one => IsAbout(one.Id, text));
     }
 
-    // All servers share one target, and each of their jobs fails with it. The leader writes the backups.
+    // Merges all backup problems into one finding, because a failure of the shared target affects every
+    // server. The leader's problem comes first, because the leader writes the backups.
     private static Finding? OfBackups(IEnumerable<ServerPicture> servers)
     {
         var problems = servers.OrderByDescending(server => server.Role == ServerRole.Leader)

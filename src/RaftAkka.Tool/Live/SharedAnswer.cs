@@ -3,15 +3,16 @@ using System.Diagnostics.CodeAnalysis;
 namespace RaftAkka.Tool.Live;
 
 /// <summary>
-/// Gives all viewers one answer while it is fresh, so that their number does not multiply the work. It asks
-/// only when a viewer does, and never twice at a time. Thread-safe.
+/// Caches a response briefly for all viewers, so that more viewers do not cause more work. It fetches only on
+/// demand, and never twice concurrently. Thread-safe.
 /// </summary>
 internal sealed class SharedAnswer(Func<Task<byte[]>> ask, TimeProvider clock)
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
 
-    // In an outage, an answer takes seconds. Many tabs that wait for it would use up a browser's connections.
-    // So only the viewer that has caused the question waits. The others get the last one, up to this age.
+    // In an outage, a fetch takes seconds, and many tabs waiting for it would use up a browser's connections.
+    // So only the viewer that triggered the fetch waits. The others get the previous response, up to this
+    // age.
     private static readonly TimeSpan PreviousAgeMax = TimeSpan.FromSeconds(15);
 
     private readonly Lock _lock = new();

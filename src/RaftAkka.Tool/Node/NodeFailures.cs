@@ -8,7 +8,7 @@ namespace RaftAkka.Tool.Node;
 /// <summary>Distinguishes a node that failed from one that cannot start with its configuration.</summary>
 internal static class NodeFailures
 {
-    /// <summary>Maps the failure of a running node to the exception that ends the verb.</summary>
+    /// <summary>Maps the failure of a running node to the exception that ends the subcommand.</summary>
     public static ToolException Explain(Exception cause) =>
         new(ConfigurationErrors.IsOfDirectory(cause) ? ExitCode.Usage : ExitCode.Failed, cause.Message, cause);
 

@@ -35,7 +35,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, LogLev
     /// <summary>The options of the etcd endpoint; null if the server has none.</summary>
     public EtcdOptions? Etcd { get; init; }
 
-    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    /// <summary>Warnings about settings that look wrong, but may be intended.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
@@ -43,7 +43,9 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, LogLev
     public static NodeFile Load(NodeArguments arguments, NodeMachine? machine = null) =>
         From(Open(arguments, machine ??= NodeMachine.Store), arguments, machine);
 
-    /// <summary>Loads a file below its overrides, and over the defaults of a process that only runs a server.</summary>
+    /// <summary>
+    /// Loads a settings file, applies its overrides, and adds the defaults for a standalone server.
+    /// </summary>
     public static RaftConfigFile Open(NodeArguments arguments, NodeMachine machine)
     {
         var defaults = machine.Defaults.WithFallback("raft.schedule-collections = on");

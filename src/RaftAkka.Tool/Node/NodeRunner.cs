@@ -34,7 +34,9 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     /// <summary>What the server replicates.</summary>
     public NodeMachine Machine { get; init; } = NodeMachine.Store;
 
-    /// <summary>Runs the server. A failure is logged in the log's format, or thrown if that is text.</summary>
+    /// <summary>
+    /// Runs the server. A failure is thrown if the log format is text, and logged otherwise.
+    /// </summary>
     public async Task<int> RunAsync(NodeArguments arguments)
     {
         var format = arguments.LogFormat ?? SystemdJournal.FormatOfProcess();
@@ -156,7 +158,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         }
         if (server.Failure is { } failure) throw NodeFailures.Explain(failure);
 
-        // The endpoints serve until another server leads.
+        // Step down before the endpoints are disposed, so that they keep serving until another server leads.
         await server.StepDownAsync(handOverLimit: StopTimeout / 2);
         return ExitCode.Done;
     }
@@ -169,7 +171,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         }
         catch (IOException)
         {
-            // The server works without its output, which may go to a full disk.
+            // Standard output may be redirected to a full disk. The server does not need it.
         }
     }
 
@@ -180,7 +182,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             + $"data {Path.GetFullPath(settings.DataDirectory)}";
     }
 
-    // The input ends when the parent process ends, even if it was killed.
+    // Standard input reaches its end when the parent process exits, even if the parent was killed.
     private void StopOnInputEnd() =>
         new Thread(() =>
         {

@@ -76,7 +76,7 @@ internal sealed record ClusterReport(
     public static string? NameOf(HealingStep step) =>
         step == HealingStep.None ? null : JsonNamingPolicy.KebabCaseLower.ConvertName(step.ToString());
 
-    /// <summary>The last restorable moment according to the leader; null if it knows none.</summary>
+    /// <summary>The latest restorable point in time according to the leader; null if it knows none.</summary>
     public string? LastRestorable => LeadersState?.LastRestorable;
 
     /// <summary>The last restorable position according to the leader; null for none.</summary>
@@ -88,7 +88,9 @@ internal sealed record ClusterReport(
     /// <summary>A journal's feature level according to the leader; null if it tells none.</summary>
     public LevelStatus? Level => LeadersState?.Level;
 
-    /// <summary>Whether the leader has a target, but knows nothing restorable of its cluster.</summary>
+    /// <summary>
+    /// Whether the leader has a backup target, but knows of no restorable backup of this cluster.
+    /// </summary>
     public bool LacksBackup => LeadersState is { HasBackupTarget: true, LastRestorable: null };
 
     private ServerState? LeadersState => Servers.FirstOrDefault(server => server.Id == Leader)?.State;
@@ -173,7 +175,9 @@ internal sealed record ServerReport(string? Id, string Address, ServerState? Sta
     /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
     public string? Note { get; init; }
 
-    /// <summary>How much it has of the snapshot that the leader sends it; null if it is sent none.</summary>
+    /// <summary>
+    /// How much of the leader's snapshot it has received; null if no snapshot is being sent.
+    /// </summary>
     public int? SnapshotPercent { get; init; }
 
     public IEnumerable<string> Problems => (State?.Problems ?? []).Append(Note).OfType<string>();

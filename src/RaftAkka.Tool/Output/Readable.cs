@@ -46,7 +46,7 @@ internal static class Readable
             case '\r': line.Append("\\r"); break;
             case '\t': line.Append("\\t"); break;
             default:
-                // These separate lines, or reorder the text around them.
+                // Also escape the Unicode line separators and the bidirectional controls, which reorder text.
                 if (Rune.IsControl(rune) || rune.Value is 0x061c or 0x200e or 0x200f
                     or (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069))
                     line.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");

@@ -35,7 +35,7 @@ internal static class StatusTable
             output.WriteLine("If a machine or the network is slow, try again with a longer --timeout.");
     }
 
-    /// <summary>What the answers prove about the cluster, and no more.</summary>
+    /// <summary>The summary line. It claims only what the servers' replies prove about the cluster.</summary>
     public static string Summary(ClusterReport report)
     {
         var answering = $"{report.Reachable} of {report.Servers.Count} servers answer";
@@ -71,7 +71,7 @@ internal static class StatusTable
             + string.Concat(report.Servers.Where(one => one.State?.IsSpare == true).Select(one => $", spare {one.Id}"))
             + (report.FoundingId is { } founding ? $", founding id {founding}" : "");
 
-    /// <summary>A server's step and its progress; null if it neither joins nor is repaired.</summary>
+    /// <summary>A server's healing step and progress; null unless it is joining or being repaired.</summary>
     public static string? Healing(ServerReport server, ClusterReport report) =>
         server.State is not { Healing: { } step } state ? null
         : $"{server.Id}: healing: {step}" + (

@@ -7,7 +7,7 @@ namespace RaftAkka.Tool.Output;
 
 /// <summary>The size and the limits of a store, as text or as JSON.</summary>
 /// <param name="status">The store's status.</param>
-/// <param name="quota">The size that counts, and its limit; null if an older server does not tell.</param>
+/// <param name="quota">The size counted against the quota, and the quota; null from an older server.</param>
 internal sealed class StoreReport(KeyValueStatus status, (long Used, long? Limit)? quota)
 {
     private bool IsAutomatic => status.Settings.StoreBytesMax == long.MaxValue;

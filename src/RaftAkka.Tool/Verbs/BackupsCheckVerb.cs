@@ -6,7 +6,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary>The verb <c>backups check</c>.</summary>
+/// <summary>The subcommand <c>backups check</c>.</summary>
 internal static class BackupsCheckVerb
 {
     public static Verb Make(ToolConsole console, string program, NodeMachine? journal)

@@ -11,13 +11,13 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary>The verbs that read a backup target: <c>backups</c>, and <c>restore</c> from a target.</summary>
+/// <summary>The subcommands that read a backup target: <c>backups</c>, and <c>restore</c>.</summary>
 internal static class BackupsVerbs
 {
     /// <param name="console">The console.</param>
     /// <param name="program">The program's name.</param>
-    /// <param name="journal">Its journal, if it has one.</param>
-    /// <param name="take">Its verb that asks for a full backup.</param>
+    /// <param name="journal">The program's journal state machine, if it has one.</param>
+    /// <param name="take">The program's subcommand that requests a full backup.</param>
     public static Command Make(ToolConsole console, string program, NodeMachine? journal, Verb take) =>
         new("backups", "Lists, checks and takes the backups in a cluster's backup target.")
         {
@@ -26,7 +26,7 @@ internal static class BackupsVerbs
             take,
         };
 
-    /// <summary>Whether an argument names a target, and so no backup file.</summary>
+    /// <summary>Whether an argument is a backup target rather than a backup file.</summary>
     public static bool IsTarget(string source) => BackupTargets.IsAddress(source) || Directory.Exists(source);
 
     public static Option<RestoreGoal?> GoalOption() => new("--to")
@@ -48,7 +48,7 @@ internal static class BackupsVerbs
         return ExitCode.Done;
     }
 
-    /// <summary>What follows the restore of one server.</summary>
+    /// <summary>Tells the operator what to do after restoring one server.</summary>
     public static string NextSteps(string program) =>
         "Start this server, and the others with empty directories. If raft.servers has dns:, then run "
         + $"'{program} init'. Restart the clients.";
@@ -79,19 +79,19 @@ internal static class BackupsVerbs
     public static RestoreProgress Progress(ToolConsole console) =>
         new(console.Error.WriteLine, TimeProvider.System);
 
-    /// <summary>Checks the options of a restore whose source is no target.</summary>
+    /// <summary>Checks the options of a restore whose source is not a backup target.</summary>
     public static void RequireOptionsOfFile(string file, ClusterId? cluster, RestoreGoal? goal)
     {
         var needsTarget = goal is not (null or RestoreGoal.Latest);
 
-        // With the options of a file, opening it names the cause.
+        // With --cluster and no restore point, a file is clearly meant, and opening it reports why it fails.
         if ((cluster is null || needsTarget) && !File.Exists(file))
             throw ToolException.Usage($"There is no file or folder {Described(file)}");
         if (needsTarget)
             throw ToolException.Usage("--to needs a backup target: a folder, or s3://bucket/prefix.");
     }
 
-    /// <summary>Opens a target. A wrong location is a mistake of usage.</summary>
+    /// <summary>Opens a backup target. An invalid location is a usage error.</summary>
     /// <inheritdoc cref="BackupTargets.At" path="/param"/>
     public static IBackupTarget Open(string location, Action<string>? onBusy = null)
     {

@@ -6,7 +6,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary>The options of all client verbs: the cluster, and the form of the output.</summary>
+/// <summary>The options that all client subcommands share: the cluster, and the output format.</summary>
 /// <param name="fallbackCluster">The default name of the cluster, in a program other than raftakka.</param>
 internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 {

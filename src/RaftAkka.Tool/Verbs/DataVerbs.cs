@@ -8,7 +8,9 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary>The verbs that work on files, without a cluster: <c>inspect</c> and <c>restore</c>.</summary>
+/// <summary>
+/// The subcommands that work on files, without a cluster: <c>inspect</c> and <c>restore</c>.
+/// </summary>
 internal static class DataVerbs
 {
     private const string RestoreDescription =
@@ -162,7 +164,7 @@ internal static class DataVerbs
             + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
     }
 
-    // No refusal, because the journals of one application may be inside each other.
+    // Only a warning, not an error, because an application may nest the directories of its journals.
     private static IEnumerable<string> WarningsOfJournalsAbove(string directory)
     {
         var own = new DirectoryInfo(Path.TrimEndingDirectorySeparator(directory));

@@ -25,7 +25,7 @@ internal static class InitVerb
         return verb;
     }
 
-    /// <summary>The verb without its action.</summary>
+    /// <summary>Creates the subcommand with its help text and options, but without its action.</summary>
     public static Verb Describe(string program, ClientOptions options)
     {
         var verb = new Verb(
