@@ -23,10 +23,10 @@ internal enum Origin
     Application,
 }
 
-/// <summary>An application's assemblies, with all that they refer to, even if that has not run yet.</summary>
+/// <summary>An application's assemblies and all that they reference, even those not loaded yet.</summary>
 /// <remarks>
-/// A hash must miss nothing, so it covers every assembly that may be the application's. A refusal must not
-/// guess, so it uses <see cref="IsProject"/>.
+/// A code hash must miss nothing, so it covers every assembly that may be the application's. A check that
+/// rejects code must be sure who owns it, so it uses <see cref="IsProject"/> instead.
 /// </remarks>
 internal sealed class ApplicationBuild
 {
@@ -43,8 +43,8 @@ internal sealed class ApplicationBuild
     private static readonly ConditionalWeakTable<Assembly, Facts> Known = [];
     private static readonly FrozenSet<string> ProjectNames = [.. ReadProjectNames()];
 
-    // Loads all projects, because the compiler drops the reference to one whose classes are only found by a
-    // scan or a setting.
+    // Loads all projects explicitly, because the compiler drops the reference to a project whose classes are
+    // only found by an assembly scan or through configuration.
     private static readonly Lazy<Assembly[]> Projects = new(() =>
         [.. ProjectNames.Select(name => TryLoad(AssemblyLoadContext.Default, new(name))).OfType<Assembly>()]);
 
@@ -52,17 +52,17 @@ internal sealed class ApplicationBuild
     private readonly List<Assembly> _all;
 
     /// <param name="own">Assemblies that are surely the application's.</param>
-    /// <param name="others">Further ones that it uses.</param>
+    /// <param name="others">Other assemblies that the application uses.</param>
     public ApplicationBuild(IReadOnlyList<Assembly> own, IEnumerable<Assembly> others)
     {
-        // The projects belong to the process, so they do not apply to a program in another load context.
+        // The projects come from the process's deps.json, so skip them for a program in another load context.
         if (own.Any(one => AssemblyLoadContext.GetLoadContext(one) == AssemblyLoadContext.Default))
             own = [.. own, .. Projects.Value];
         _ownKeys = ["", .. own.Select(one => FactsOf(one).Key)];
         _all = [.. WithReferences(own.Concat(others))];
     }
 
-    /// <summary>All but the platform.</summary>
+    /// <summary>All assemblies except those with the origin <c>Platform</c>.</summary>
     public IReadOnlyList<Assembly> Assemblies => _all;
 
     /// <summary>Those with the origin <see cref="Origin.Application"/>.</summary>
@@ -83,8 +83,9 @@ internal sealed class ApplicationBuild
         type is null || type.HasElementType || FactsOf(type.Assembly).IsPlatform;
 
     /// <summary>
-    /// The module version ids of assemblies, and of all that they refer to. The compiler derives them from
-    /// the code, so they survive a copy, an image and a single file.
+    /// The module version ids of assemblies, and of all that they reference. The compiler derives these ids
+    /// from the code, so they do not change when the program is copied, put into an image or published as one
+    /// file.
     /// </summary>
     public static IEnumerable<string> VersionsOf(IEnumerable<Assembly> roots) => WithReferences(roots)
         .Select(one => $"{one.ManifestModule.ModuleVersionId}").Order(StringComparer.Ordinal);
@@ -122,7 +123,7 @@ internal sealed class ApplicationBuild
         using var file = JsonDocument.Parse(File.ReadAllText(path));
         var libraries = file.RootElement.GetProperty("libraries");
 
-        // RaftAkka is a project too if the application builds it from its source.
+        // Exclude RaftAkka, which is also listed as a project if the application builds it from source.
         return
         [
             .. from target in file.RootElement.GetProperty("targets").EnumerateObject()

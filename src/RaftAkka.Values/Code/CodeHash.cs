@@ -5,10 +5,10 @@ using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>A hash of the code that computes a state or a row.</summary>
+/// <summary>A hash of the code that computes an aggregate's state or a view's rows.</summary>
 /// <remarks>
-/// A needless difference costs a replay, and a missed one gives a wrong result. So the whole build is hashed
-/// whenever static analysis cannot tell what the code runs or reads.
+/// A hash that changes needlessly only costs a replay, but one that misses a change gives wrong results. So
+/// the whole build is hashed whenever static analysis cannot tell what the code runs or reads.
 /// </remarks>
 /// <param name="Text">A SHA-256, in hexadecimal digits.</param>
 /// <param name="WholeBuildReason">

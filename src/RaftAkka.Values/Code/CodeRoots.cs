@@ -2,10 +2,10 @@ using System.Reflection;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Who creates the object of a <see cref="Service"/>, and so may fill its fields.</summary>
+/// <summary>Who instantiates a <see cref="Service"/>, and so may set its fields.</summary>
 internal enum Creator
 {
-    /// <summary>The arguments of its constructor are RaftAkka's own.</summary>
+    /// <summary>RaftAkka supplies the arguments of its constructor.</summary>
     RaftAkka,
 
     /// <summary>Dependency injection or Akka chooses the arguments of its constructor.</summary>
@@ -25,8 +25,9 @@ internal sealed record Service(Type Class, Creator Creator)
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
     /// <summary>
-    /// Whether it is an aggregate. Its constructors are then only hashed up to the initial state, unless the
-    /// code reads one of its fields. The handlers that they add are never hashed.
+    /// Whether the class is an aggregate. If so, its constructors are hashed only up to the base constructor
+    /// call, which takes the initial state, unless the code reads one of the class's fields. The handlers
+    /// that the constructors register are never hashed.
     /// </summary>
     public bool AddsHandlers { get; init; }
 }
@@ -55,7 +56,7 @@ internal sealed class CodeRoots
 
     public Func<Type, bool> IsTypedValue { get; set; } = _ => false;
 
-    /// <summary>Whether the members have all classes of the events that the code can get.</summary>
+    /// <summary>Whether <c>Members</c> includes every event class that the code can receive.</summary>
     public bool HasAllEvents { get; set; }
 
     /// <summary>The attributes that affect no state or row.</summary>

@@ -7,12 +7,14 @@ namespace RaftAkka.Typed.Code;
 
 /// <summary>Gives types, members and constants stable names, which no unrelated edit changes.</summary>
 /// <remarks>
-/// The compiler numbers lambdas, closures and their fields by their place in the source. These names lack
-/// those numbers, so the <see cref="CodeWalk"/> adds its own.
+/// The compiler numbers lambdas, closures and their fields by their position in the source. The names from
+/// this class omit those numbers, so <see cref="CodeWalk"/> adds its own.
 /// </remarks>
 internal static class CodeText
 {
-    /// <summary>Whether the compiler has made a type. A <c>file</c> class is the user's.</summary>
+    /// <summary>
+    /// Whether a type is compiler-generated. A <c>file</c> class is not, despite its mangled name.
+    /// </summary>
     public static bool IsGenerated(this Type type) => type.Name.StartsWith("<>", StringComparison.Ordinal)
         || (type.Name.StartsWith('<') && type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
 
@@ -85,7 +87,9 @@ internal static class CodeText
         return Convert.ToHexString(bytes);
     }
 
-    /// <summary>Whether an attribute only serves tools, or changes with the members around it.</summary>
+    /// <summary>
+    /// Whether an attribute only matters to tools, or may change when other members are edited.
+    /// </summary>
     public static bool IsForTools(Type attribute) => attribute.Namespace switch
     {
         "System.Diagnostics" or "System.Diagnostics.CodeAnalysis" or "System.CodeDom.Compiler" => true,

@@ -5,7 +5,9 @@ using static RaftAkka.Typed.Code.CodeText;
 
 namespace RaftAkka.Typed.Code;
 
-/// <summary>Describes all code that some members reach, as lines with names in place of tokens.</summary>
+/// <summary>
+/// Describes all code reachable from some members, as lines of text with names in place of metadata tokens.
+/// </summary>
 /// <remarks>
 /// The order of the lines depends only on what is reached. A method is included once an instruction refers to
 /// it. A type is included once the code creates, tests or uses it, together with the members that .NET or a
@@ -52,7 +54,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
         return [.. _lines, .. ApplicationBuild.VersionsOf(_libraries)];
     }
 
-    // A static method can implement an interface's, but is not marked as virtual.
+    // A static method can implement a static interface member, but is not marked as virtual.
     private static bool MayOverride(MethodBase method) => method.IsVirtual
         || (method is MethodInfo { IsStatic: true } && (method.Name.Contains('.')
             || method.DeclaringType!.GetInterfaces()
@@ -78,7 +80,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
             : use.Instruction.Member is FieldInfo cache
                 && cache.Name.StartsWith("<>9__", StringComparison.Ordinal));
 
-    /// <returns>A number that tells the member from others with its name.</returns>
+    /// <returns>A number that distinguishes the member from others with the same name.</returns>
     private string Once(string part, MemberInfo member, Action describe)
     {
         var key = (part, member.Module, member.MetadataToken);
@@ -138,7 +140,8 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
     {
         foreach (var subtype in build.SubtypesOf(type).OrderBy(NameOf, StringComparer.Ordinal))
         {
-            // A stored value names its own type arguments, and the code only shows those of the base type.
+            // If a subtype has extra type parameters, only a stored value says what they are. The code shows
+            // only the base type's arguments, so the types of the subtype's fields are unknown.
             if (subtype.GetGenericArguments().Length > type.GetGenericArguments().Length
                 && !subtype.IsAbstract && subtype.WithBases().SelectMany(one => one.GetFields(Types.Own))
                     .Any(field => field.FieldType.ContainsGenericParameters))
@@ -177,7 +180,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
                 _lines.Add(Reach(method));
     }
 
-    // A serializer writes the members in the order of their declaration.
+    // Keeps the declaration order, because serializers write members in that order.
     private void DescribeData(Type type)
     {
         var fields = type.GetFields(type.IsEnum ? Types.Own | Types.Statics : Types.Own);
@@ -257,7 +260,7 @@ internal sealed class CodeWalk(CodeRoots roots, ApplicationBuild build)
             throw new UntraceableException(method, "uses an object without testing for its class");
     }
 
-    // The initial state is an argument of the base class's constructor.
+    // Describes the constructor up to its call of the base constructor, which takes the initial state.
     private void DescribeInitialState(MethodBase constructor)
     {
         foreach (var one in Instruction.AllOf(constructor))

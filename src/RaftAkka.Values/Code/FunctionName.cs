@@ -8,13 +8,13 @@ namespace RaftAkka.Typed.Code;
 
 /// <summary>Identifies the function behind a delegate across builds.</summary>
 /// <remarks>
-/// A method is known by its name. A compiler names a lambda by its place in the source, which another lambda
-/// may have in the next build. So a lambda's name includes a hash of its own instructions.
+/// A method is identified by its name. A lambda's generated name depends on its position in the source, so
+/// another lambda may get that name in the next build. So a lambda's identity includes a hash of its IL.
 /// </remarks>
 internal static class FunctionName
 {
     /// <returns>
-    /// Null if its code cannot be read, or calls a delegate: such a wrapper may stand for any function.
+    /// Null if the function's code cannot be read, or if it calls a delegate, and so could wrap any function.
     /// </returns>
     public static string? Of(Delegate function)
     {
@@ -56,7 +56,8 @@ internal static class FunctionName
     private static string ListOf(Type[] types) =>
         types is [] ? "" : $"<{string.Join(',', types.Select(CodeText.NameOf))}>";
 
-    // The name of a lambda's state machine includes the lambda's number.
+    // Removes the declaring type's name, because the name of an async lambda's state machine includes the
+    // lambda's number.
     private static string TextOf(Instruction one) => $"{one.Code.Name} " + (one.Member is { } member
         ? CodeText.NameOf(member).Replace(one.Method.DeclaringType!.Name, "", StringComparison.Ordinal)
         : one.Literal ?? Convert.ToHexString(one.Operand.Span));

@@ -7,7 +7,7 @@ internal static class HiddenCalls
 {
     private const string Reflection = "uses reflection";
 
-    /// <returns>What a caller of the method does; null if it hides nothing.</returns>
+    /// <returns>A phrase for messages, such as "uses dynamic"; null if the method hides nothing.</returns>
     public static string? Describe(MethodBase called) => (called.DeclaringType?.FullName, called.Name) switch
     {
         ("Microsoft.CSharp.RuntimeBinder.Binder", _) => "uses dynamic",
@@ -16,7 +16,8 @@ internal static class HiddenCalls
         _ when called.DeclaringType?.Namespace == "Microsoft.Extensions.DependencyInjection" =>
             "asks for a service",
 
-        // The compiler turns "new T()" into the generic overload, and the caller's IL refers to T.
+        // The generic overload hides nothing: the compiler emits it for "new T()", and the caller's IL names
+        // T.
         ("System.Activator", _) => called.IsGenericMethod ? null : Reflection,
         ("System.Type", "GetType") => called.IsStatic ? Reflection : null,
         ("System.Type", "get_Assembly" or "InvokeMember" or "GetNestedType" or "GetNestedTypes") =>

@@ -7,9 +7,9 @@ namespace RaftAkka.Typed.Code;
 
 /// <summary>Decides whether a static field keeps the value that its type initializer has assigned.</summary>
 /// <remarks>
-/// A readonly array or dictionary is the usual table of constants, but the program could also fill it at its
-/// start. So such a table is constant if all code that can see it only reads it. The same goes for a
-/// library's object with setters, such as the options of a serializer.
+/// A static readonly array or dictionary is usually a lookup table of constants, but the program could also
+/// fill it at startup. So such a table counts as constant only if all code that can access it only reads it.
+/// The same goes for a library's object with setters, such as the options of a serializer.
 /// </remarks>
 internal sealed class StaticFields(ApplicationBuild build)
 {
@@ -50,7 +50,10 @@ internal sealed class StaticFields(ApplicationBuild build)
     private bool HasSetters(Type type) => !build.IsOwn(type) && !type.IsValueType && !IsReadOnly(type)
         && type.GetProperties().Any(property => property.SetMethod is { IsPublic: true, IsStatic: false });
 
-    /// <summary>A library's object counts as a setting, unless it only holds data.</summary>
+    /// <summary>
+    /// Whether a type's values never change. A library's type is assumed to be configuration, and so
+    /// immutable, unless it is a mutable container such as a collection or a <c>StringBuilder</c>.
+    /// </summary>
     public bool IsImmutable(Type type) => Types.Walk([type], PartsOf).All(part => build.IsOwn(part)
         ? part.IsValueType || part.GetFields(Types.Own).All(field => field.IsInitOnly)
         : !IsTable(part)
@@ -71,7 +74,8 @@ internal sealed class StaticFields(ApplicationBuild build)
         static bool IsLogger(Type type) => type.Namespace == "Microsoft.Extensions.Logging";
     }
 
-    // The table comes from a field, or from a method that returns it.
+    // Whether all code only reads the table. The source is the field that holds it, or a method that returns
+    // it.
     private bool IsOnlyRead(MemberInfo source)
     {
         if (_isOnlyRead.TryGetValue(source, out var known)) return known;
@@ -118,7 +122,7 @@ internal sealed class StaticFields(ApplicationBuild build)
 
         if (use.Parameter is { ParameterType: var parameter } && IsReadOnly(parameter)) return true;
 
-        // A library only reads its own options.
+        // Assume that a library does not modify an options object that is passed to it.
         var held = source is FieldInfo field ? field.FieldType : ((MethodInfo)source).ReturnType;
         if (!IsTable(held) && HasSetters(held))
             return !build.IsOwn(called.DeclaringType) && (isInitializer || use.Parameter is not null

@@ -9,8 +9,8 @@ namespace RaftAkka.Typed.Code;
 /// result then depends on classes that no instruction mentions.
 /// </summary>
 /// <remarks>
-/// Each value of the type <c>object</c> may be an event. Within the application, it is followed from each
-/// parameter, field and call that has that type.
+/// Any value of type <c>object</c> may be an event. So the analysis follows each parameter, field and return
+/// value of that type through the application's code.
 /// </remarks>
 internal static class UnknownEvents
 {
@@ -47,14 +47,15 @@ internal static class UnknownEvents
         _ when use.IsTest => true,
         { Code.Name: "ret" or "starg" or "starg.s" } => true,
 
-        // Any class may implement an interface of .NET, and the walk does not look for those.
+        // A cast to a .NET interface loses track of the class: any class may implement the interface, and
+        // CodeWalk does not search for those implementations.
         { Code.Name: "isinst" or "castclass" or "unbox.any" or "unbox", Member: Type type } =>
             type.IsSealed || type.IsGenericParameter || !ApplicationBuild.IsOfPlatform(type)
                 || type.IsAssignableTo(typeof(Exception)),
         { Member: FieldInfo { DeclaringType: { } owner } } when use.Instruction.Code == OpCodes.Stfld =>
             owner.IsClosure() && ((FieldInfo)use.Instruction.Member).AsDeclared().FieldType == typeof(object),
 
-        // An adapter passes its events on with these.
+        // An event adapter uses this namespace's types only to pass its events on.
         { Called.DeclaringType.Namespace: "Akka.Persistence.Journal" } => true,
         { Called: { } called } => build.IsOwn(called.DeclaringType) && use.Parameter is { Position: var at }
             && called.AsDeclared().GetParameters()[at].ParameterType == typeof(object),

@@ -14,7 +14,7 @@ internal readonly record struct ValueUse(Instruction Instruction, int Later)
         ? all[^(Later + 1)]
         : null;
 
-    /// <summary>Whether it only drops the value, or compares its reference.</summary>
+    /// <summary>Whether the instruction only discards the value, or compares it by reference.</summary>
     public bool IsTest => Instruction.Code.FlowControl == FlowControl.Cond_Branch
         || Instruction.Code.Name is "pop" or "ceq" or "cgt.un";
 }
@@ -52,7 +52,7 @@ internal sealed class ValueFlow(MethodBase method)
         { Code.StackBehaviourPop: StackBehaviour.Varpop } => int.MaxValue,
         { Code.StackBehaviourPop: StackBehaviour.Pop0 } => 0,
 
-        // The names list the operands, as in Popref_popi_pop1.
+        // The names of StackBehaviour's members list the operands, as in Popref_popi_pop1.
         _ => 1 + $"{one.Code.StackBehaviourPop}".Count('_'),
     };
 

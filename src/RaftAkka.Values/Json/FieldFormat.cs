@@ -4,8 +4,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed.Json;
 
 /// <summary>
-/// The format for values that plain JSON would change. It is <c>#2</c>, which no JSON reader
-/// accepts, and then a value and its <see cref="Trailer"/>:
+/// The format for values that do not round-trip through plain JSON. It consists of the prefix <c>#2</c>,
+/// which no JSON reader accepts, a value, and the value's <see cref="Trailer"/>:
 /// <code>
 /// value   null | text | {"$ref":id} | {header, content}
 /// text    the scalar as a string, or its UTF-16 code units as numbers if they are no valid Unicode
@@ -37,16 +37,19 @@ internal static class FieldFormat
     public static ReadOnlySpan<byte> Mark => "#2"u8;
 
     /// <summary>
-    /// Whether an enum has the names of plain JSON, and not those of the source code. Only then can the
-    /// earlier version of an application read a value that was renamed with an attribute.
+    /// Whether an enum is written with its JSON names instead of its source names. An earlier version of the
+    /// application needs the JSON name to read a member that was renamed and keeps its old name in an
+    /// attribute.
     /// </summary>
     public static bool HasJsonNames(Shape shape, ValueRole role) =>
         role == ValueRole.Message && shape.Scalar?.EnumText is { HasJsonNames: true };
 
-    /// <summary>Whether a JSON string can hold the text, which has no half of a surrogate pair.</summary>
+    /// <summary>Whether a JSON string can hold the text, that is, whether it has no lone surrogate.</summary>
     public static bool IsUnicode(string text) => !text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')
         || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
 
-    /// <summary>How deep JSON may nest. A message must fit the stack of every thread.</summary>
+    /// <summary>
+    /// How deep JSON may nest. Messages have a low limit, so that any thread's stack suffices.
+    /// </summary>
     public static int DepthMax(ValueRole role) => role == ValueRole.State ? 200_000 : 256;
 }

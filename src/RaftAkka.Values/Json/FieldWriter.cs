@@ -102,7 +102,8 @@ internal sealed class FieldWriter(
         if (shape.Statics.NameOf(value) is { } known) json.WriteString(FieldFormat.Instance, known);
         if (_namesCases && constant is null && shape.Union is { } union) WriteCase(union.CaseOf(value));
 
-        // Release 0.2.0 reads only fields. If they fail, with a comparer or a long chain, the items follow.
+        // Prefer to write a collection by its fields, the only form that release 0.2.0 reads. If that fails
+        // because of a comparer or a long chain of nodes, Write retries and writes the items instead.
         if (byFields && !shape.HasBuckets && shape.ByFields is { } old) (shape, _chainMax) = (old, ChainMax);
         if (constant is not null) json.WriteString(FieldFormat.Constant, constant);
         else if (shape.Kind == ShapeKind.Converted) return WriteJson(value, shape);
@@ -112,7 +113,7 @@ internal sealed class FieldWriter(
         return null;
     }
 
-    // The space behind the colon tells release 0.5.0 that this is no renamed member.
+    // The space after the colon tells release 0.5.0 not to mistake this property for a renamed member.
     private void WriteCase(UnionCase named)
     {
         json.WritePropertyName(FieldFormat.Case);
@@ -160,12 +161,14 @@ internal sealed class FieldWriter(
             var isUnused = member.IsIgnorable(role) || shape.Construction.IsDefault(member, value);
             json.WritePropertyName(isUnused ? member.StoredName + FieldFormat.Unused : member.StoredName);
 
-            // The type's own code casts a private object, so a JsonElement cannot take its place.
+            // A non-public member of type object must not be written as plain JSON: its owner's code casts
+            // it, which would fail for a JsonElement.
             var wasHidden = _isHidden;
             if (role == ValueRole.Reply && !shape.Type.IsOfDotNet())
                 _isHidden = member.Json is null && (owner is IEnumerable || !IsPublic(member, shape.Type));
 
-            // A reader need not know the case that the zeros of a filler stand for.
+            // Omit case names in a filler (a zeroed field of another union case): a reader need not know that
+            // case.
             var namedCases = _namesCases;
             _namesCases = namedCases && !FSharpUnion.IsFiller(member, owner);
             if (WriteValue(value, member.Shape) is { } loss) return loss.Under($".{member.Name}");
@@ -184,7 +187,8 @@ internal sealed class FieldWriter(
     {
         if (shape.Container is null) return null;
 
-        // Equal states have equal bytes. A message keeps the order that its sender sees.
+        // Sort a state's unordered collections, so that equal states have equal bytes. A message keeps the
+        // order that its sender sees.
         var items = shape.ItemsOf(collection);
         if (role == ValueRole.State && !shape.Container.IsOrdered && shape.Container.Type.IsOfDotNet()
             && !shape.IsCollectionInterface)
@@ -197,7 +201,7 @@ internal sealed class FieldWriter(
         return null;
     }
 
-    // Scalars go by their texts, as in plain JSON, so both formats restore the same order.
+    // Scalars are sorted by their text, as in plain JSON, so that both formats restore the same order.
     private static IEnumerable<object?> Sorted(IEnumerable<object?> items, Shape shape)
     {
         var key = ValueHash.ScalarKeyOf(shape);

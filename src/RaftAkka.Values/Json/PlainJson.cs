@@ -77,7 +77,7 @@ internal sealed class PlainJson
     {
         if (info.Kind != JsonTypeInfoKind.Object || !info.Type.IsAbstract || info.Type.IsGenericType) return;
 
-        // The application's resolver has its own list.
+        // Add nothing if the application's own resolver has listed the derived types.
         if (info.PolymorphismOptions is not null && DerivedTypes.Declared(info.Type).Count == 0) return;
         if (DerivedTypes.AmbiguousName(info.Type) is { } twice)
             throw new NotSupportedException(Loss.OfTwins(twice).Describe(info.Type));
@@ -85,7 +85,8 @@ internal sealed class PlainJson
         var tag = info.PolymorphismOptions?.TypeDiscriminatorPropertyName;
         foreach (var (type, name) in DerivedTypes.Of(info.Type))
         {
-            // An unlisted subtype that System.Text.Json rejects would disable the listed ones.
+            // Skip a subtype that has no contract, or has a property named like the discriminator.
+            // System.Text.Json would reject it, and with it the subtypes that are already listed.
             if (tag is not null && unchanged.ContractOf(type)?.Properties.All(one => one.Name != tag) != true)
                 continue;
 

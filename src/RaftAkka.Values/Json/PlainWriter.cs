@@ -14,8 +14,8 @@ namespace RaftAkka.Typed.Json;
 /// In a request or state, a property that is computed or has its default value is marked with a space before
 /// the colon: <c>"Note" :null</c>. A version of the application without such a property may skip it. Leaving
 /// it out instead would change old entries whenever a later version changes the default. In strict data, a
-/// computed property and an entry of extension data have a space behind the colon, so that neither is taken
-/// for a renamed member. The <see cref="Trailer"/> says which of these marks a value has.
+/// computed property and an entry of extension data have a space after the colon, so that a reader does not
+/// mistake them for a renamed member. The <see cref="Trailer"/> says which of these marks a value has.
 /// </remarks>
 internal sealed class PlainWriter(
     Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids, TrailerWriter trailer)
@@ -32,13 +32,13 @@ internal sealed class PlainWriter(
         _ => " : "u8,
     };
 
-    /// <summary>Whether the JSON may lack a member with its value although the writer has it.</summary>
+    /// <summary>Whether the JSON may omit a member, given its current value.</summary>
     public static bool Omits(Slot member, object owner, ValueRole role, Strictness strictness)
     {
         if (!member.MayBeOmitted(role)) return false;
         if (member is not { IsSetByJson: true, Json: { } property }) return true;
 
-        // Release 0.3.0 also omitted the values that must be stored.
+        // In lenient data, as release 0.3.0 wrote it, even a value for which MustBeStored is true is omitted.
         var value = property.Get!(owner);
         return !IsWritten(property, owner, value)
             && (strictness == Strictness.Lenient || !MustBeStored([member], value, role));
@@ -72,7 +72,8 @@ internal sealed class PlainWriter(
         string NameOf(object one) => JsonSerializer.SerializeToElement(one, contract).GetString()!;
     }
 
-    // Programs in any language read replies, and those do not skip the number behind the names.
+    // Replies omit the number that EnumText appends as white space, because clients in other languages would
+    // not skip it.
     private string TextOf(object value, EnumText names, Func<object, string> usual)
     {
         var text = names.ForJson(value, usual);
@@ -119,7 +120,8 @@ internal sealed class PlainWriter(
         foreach (var (property, name, declared, contract, members)
             in Properties.GetValue(shape, PropertiesOf))
         {
-            // No reader uses them, and a getter such as "NextId => ++_last" would change the state.
+            // Skip the get-only properties that no reader uses. Calling a getter such as "NextId => ++_last"
+            // would change the state.
             var isGetOnly = property is { Set: null, AssociatedParameter: null };
             var isExcluded = isGetOnly && contract.ElementType is null && (property.AttributeProvider
                 is FieldInfo ? options.IgnoreReadOnlyFields : options.IgnoreReadOnlyProperties);
@@ -139,7 +141,7 @@ internal sealed class PlainWriter(
                 continue;
             }
 
-            // Only when writing: the log may contain commands from before a type forbade null.
+            // Check for null only when writing: the log may contain commands from before a type forbade null.
             if (value is null && role == ValueRole.Request && !property.IsGetNullable)
                 throw new JsonException($"{property.Name} is null, which its type forbids.");
 
@@ -178,7 +180,8 @@ internal sealed class PlainWriter(
             ? " :"u8
             : default;
 
-    // The order of a set or dictionary depends on hash codes, but equal states have equal snapshots.
+    // Sorts the sets in a state: their order depends on hash codes, but equal states must have equal
+    // snapshots.
     private void WriteItems(object all, Shape shape, JsonTypeInfo contract)
     {
         var items = (shape.Container?.Items(all) ?? (IEnumerable)all).Cast<object?>();
@@ -212,7 +215,7 @@ internal sealed class PlainWriter(
 
         string Known(object key) => known!.Find(key) ?? known.Add(key, Converted(key));
 
-        // System.Text.Json only converts any other key within a dictionary.
+        // System.Text.Json converts a key only as part of a dictionary, so serialize one with just this key.
         string Converted(object key) => JsonSerializer.SerializeToNode(
             new Dictionary<TKey, int> { [(TKey)key] = 0 }, shape.Catalog.LenientFor(typeof(TKey)))!
             .AsObject().Single().Key;
@@ -231,8 +234,9 @@ internal sealed class PlainWriter(
         return buffer.WrittenSpan.ToArray();
     }
 
-    // An omitted value would get the default of a later version. Other values than these stay omitted,
-    // because an empty struct may be one that its converter or its type rejects.
+    // Nulls, simple scalars and enums are written even if the options omit them, because an omitted value
+    // would be read as a later version's default. Other values stay omitted, because a struct's converter or
+    // the struct itself may reject its zero value.
     private static bool MustBeStored(Slot[] members, object? value, ValueRole role) =>
         role != ValueRole.Reply && members is [{ IsSetByJson: true } member] && (value is null
             ? member.Json is { IsGetNullable: true, IsSetNullable: true }

@@ -4,9 +4,9 @@ using System.IO.Compression;
 namespace RaftAkka.Typed.Json;
 
 /// <summary>
-/// The field format as white space before plain JSON: a mark, then its Brotli stream with two bits in each
-/// character. Releases up to 0.8.0 stored snapshots this way. Only the result of a command still gets one,
-/// because its size is part of the replicated state.
+/// Encodes the field format as white space in front of plain JSON: a marker, then the Brotli-compressed bytes
+/// at two bits per character. Releases up to 0.8.0 stored snapshots this way. Only a command's result still
+/// gets a preamble, because the result's size is part of the replicated state.
 /// </summary>
 internal static class Preamble
 {

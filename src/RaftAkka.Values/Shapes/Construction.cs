@@ -15,17 +15,23 @@ internal enum ReadRules
     Present,
 
     /// <summary>
-    /// A text may lose its leading zeros or its spaces, spaces behind flags are no number, a name in
-    /// other capitals is another member, and every absent member of a struct is zero.
+    /// The rules of release 0.3.0: a string may lose its leading zeros or its spaces, white space after enum
+    /// flags does not encode a number, names that differ in case are different members, and every absent
+    /// member of a struct is zero.
     /// </summary>
     Release030,
 }
 
-/// <summary>What is read. Only a new request is subject to the checks in constructors and setters.</summary>
+/// <summary>
+/// The kind of value being read, and the rules for it. Validation in constructors and setters is enforced
+/// only for a new request.
+/// </summary>
 internal readonly record struct ReadGoal(
     ValueRole Role, bool Validates = false, ReadRules Rules = ReadRules.Present)
 {
-    /// <summary>Whether a member that the type lacks is dropped. Nobody stores such a value again.</summary>
+    /// <summary>
+    /// Whether to drop members that the type lacks. Only for values that are never stored again.
+    /// </summary>
     public bool SkipsUnknownMembers { get; init; } = Role == ValueRole.Reply;
 }
 
@@ -37,8 +43,9 @@ internal readonly record struct ReadGoal(
 internal readonly record struct Origin(bool IsPlain, bool IsMade, bool IsShared, bool HasStructMark);
 
 /// <summary>
-/// Makes an object of the values that any version of its type has stored. Constructors and setters run first.
-/// A value that its getter does not give back is then written to its field, or refused.
+/// Builds an object from the values that any version of its type has stored. Constructors and setters run
+/// first. If a getter then does not return the stored value, the value is written directly to its field, or
+/// the read fails.
 /// </summary>
 internal sealed class Construction
 {
@@ -76,7 +83,7 @@ internal sealed class Construction
         (_defaults ??= FindDefaults()).TryGetValue(member, out var usual)
         && ValueDiff.AreSame(value, usual, member.Shape);
 
-    /// <summary>Whether the constructor of plain JSON does nothing but set fields.</summary>
+    /// <summary>Whether the constructor that System.Text.Json uses does nothing but set fields.</summary>
     public bool PlainOnlyStores => _plainOnlyStores;
 
     /// <summary>The members by their names in the field format.</summary>
@@ -85,12 +92,15 @@ internal sealed class Construction
     /// <summary>The members by their names in plain JSON.</summary>
     public Dictionary<string, Slot?> PlainNames => field ??= StoredNames.Of(_shape, isPlain: true);
 
-    /// <summary>The fields with data that no property of plain JSON leads to, such as private ones.</summary>
+    /// <summary>The data fields that no JSON property exposes, such as private ones.</summary>
     public Slot[] Hidden => field ??= Array.FindAll(_shape.Members, member =>
         member is { IsSurrogate: false, IsCache: false, Json: not { IsExtensionData: true } }
         && (member.Json is null || PlainNames.GetValueOrDefault(member.Json.Name)?.Holder != member));
 
-    /// <summary>Runs the application's code, whose checks may be newer than a stored value.</summary>
+    /// <summary>
+    /// Runs application code, and returns false if it throws: its validation may be newer than a stored
+    /// value.
+    /// </summary>
     public static bool Try(Action run, bool throws = false)
     {
         try
@@ -127,7 +137,8 @@ internal sealed class Construction
             reading.Rules == ReadRules.Present ? AddedToStruct(missing, values, reading.Role, origin) : [];
         var constructor = isMade && added is [] ? _plain : ConstructorFor(member => Has(values, member));
 
-        // An argument within a cycle is not complete yet. Only ignored fields must be set from it anyway.
+        // An object that is part of a cycle is not complete yet, so do not pass it to the constructor, unless
+        // the constructor has to initialize ignored fields.
         var open = values.FindAll(one => origin.IsShared && _shape.IsRecursive
             && one is { Value: not null, Member.Shape.IsImmutable: false }).ConvertAll(one => one.Member);
         var given = _shape.HasIgnoredFields ? values : values.FindAll(one => !open.Contains(one.Member));
@@ -174,7 +185,7 @@ internal sealed class Construction
             && MethodBodies.InputsOf(field, key.Item2) is var all
                 ? (all, all.Exists(MethodBodies.Varies)) : ([], false));
 
-    // Whether a constructor makes one object of the other, such as a view of a list.
+    // Whether the constructor derives one member's object from the other's, such as a view of a list.
     private bool AreTied(Slot a, Slot b, ConstructorInfo? constructor) =>
         a.Shape.HasIdentity && b.Shape.HasIdentity
         && (InputsOf(a, constructor).All.Exists(b.IsField) || InputsOf(b, constructor).All.Exists(a.IsField));
@@ -191,7 +202,8 @@ internal sealed class Construction
             return Try(() => Run(constructor, target, values, onlyCounts: origin.IsShared), throws: true);
         if (_shape.Container is null) return RunOrDefault(constructor, target, values);
 
-        // The constructor of a collection would replace its items.
+        // A collection's constructor would replace its items, so run it on a scratch object and copy only the
+        // fields that .NET does not declare.
         var own = Immutability.FieldsOf(_shape.Type).Where(field => !field.DeclaringType!.IsOfDotNet());
         return InitializeOnly(own, constructor, target, values);
     }
@@ -205,8 +217,9 @@ internal sealed class Construction
         return hasRun;
     }
 
-    // System.Text.Json makes a struct without a constructor, so an absent member is zero. Earlier releases
-    // relied on that when they omitted one. Any other absent member is new, and needs the constructor.
+    // Finds a struct's new members, which need the constructor. System.Text.Json creates a struct without
+    // one, so absent members are zero. Earlier releases relied on that to omit members, so those do not count
+    // as new.
     private Slot[] AddedToStruct(Slot[] missing, Values values, ValueRole role, Origin origin)
     {
         if (!origin.IsMade || _plain is not null || !_shape.Type.IsValueType || _shape.Type.IsOfDotNet())
@@ -224,7 +237,7 @@ internal sealed class Construction
         constructor.GetParameters()
             .All(one => one.HasDefaultValue || (MemberOf(one) is { } member && isPresent(member)));
 
-    // An overload without a missing member knows its default.
+    // Prefers an overload that does not take the missing members, because it supplies their defaults.
     public ConstructorInfo? ConstructorFor(Func<Slot, bool> isPresent) =>
         _constructors.Length > 1 && !_shape.Members.All(isPresent)
             ? Array.Find(_constructors, one => TakesOnly(one, isPresent)) ?? _constructors[0]
@@ -255,7 +268,8 @@ internal sealed class Construction
     {
         if (Try(() => Run(constructor, target, values))) return true;
 
-        // The constructor rejects the missing arguments. Initializers run before its body.
+        // The constructor has rejected the missing arguments. Field initializers ran before it threw, so only
+        // the parameters' default values remain to be set.
         foreach (var one in constructor!.GetParameters().Where(one => one.HasDefaultValue))
             if (MemberOf(one) is { IsSurrogate: false } to && to.Type.IsInstanceOfType(one.DefaultValue))
                 to.Set!(target, one.DefaultValue);
@@ -286,7 +300,7 @@ internal sealed class Construction
         return defaults;
     }
 
-    // Many constructors reject null, zero and the empty id.
+    // Sample constructor arguments, because many constructors reject null, zero and Guid.Empty.
     private static object? SampleOf(Type type) =>
         type == typeof(string) ? "text"
         : type == typeof(Guid) ? Guid.AllBitsSet

@@ -12,9 +12,9 @@ namespace RaftAkka.Typed.Shapes;
 /// and a value with several names by the first one.
 /// </summary>
 /// <remarks>
-/// Single names cannot express zero, or a bit without a name. Such flags keep their usual names, and their
-/// number follows in binary, with a space for 0 and a tab for 1. Earlier releases skip this white space.
-/// <c>None</c> needs no number, because .NET reserves that name for zero.
+/// The names of single bits cannot express zero, or an unnamed bit. Such flags are stored by their usual
+/// names, followed by their number in binary, with a space for 0 and a tab for 1. Earlier releases skip this
+/// white space. <c>None</c> needs no number, because .NET reserves that name for zero.
 /// </remarks>
 internal sealed class EnumText
 {
@@ -41,11 +41,11 @@ internal sealed class EnumText
     /// <summary>Whether an attribute gives a value another name in JSON.</summary>
     public bool HasJsonNames { get; }
 
-    /// <summary>Whether a reader that ignores capitals can tell all names in JSON apart.</summary>
+    /// <summary>Whether all JSON names are distinct for a case-insensitive reader.</summary>
     public bool HasDistinctNames => _fields.Values.SelectMany(aliases => aliases)
         .CountBy(JsonNameOf, StringComparer.OrdinalIgnoreCase).All(name => name.Value == 1);
 
-    /// <summary>The enum's names, each with the names that are stored for it if those are others.</summary>
+    /// <summary>The enum's names. A name that is stored differently appears as <c>name=stored</c>.</summary>
     public IEnumerable<string> Definitions => Enum.GetNames(_type).Select(name =>
         ForFields(Enum.Parse(_type, name)).TrimEnd() is var stored && stored == name
             ? name
@@ -66,13 +66,15 @@ internal sealed class EnumText
                 : Usual(Enum.ToObject(_type, bits)))
             .Order(StringComparer.Ordinal));
 
-    /// <summary>The text of .NET, but a negative number has the same minus sign in every culture.</summary>
+    /// <summary>The result of <c>ToString</c>, but with a culture-invariant minus sign.</summary>
     public static string Usual(object value) =>
         value.ToString() is [.., >= '0' and <= '9'] && !Enum.IsDefined(value.GetType(), value)
             ? Convert.ToDecimal(value, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture)
             : value.ToString()!;
 
-    /// <summary>Whether a value is no flags and has no alias, so it is stored as its usual text.</summary>
+    /// <summary>
+    /// Whether a value is stored as its usual text: the enum is not flags, and it has no alias.
+    /// </summary>
     public bool IsUsual(object value) => !_isFlags && _fields.GetValueOrDefault(BitsOf(value)) is null or [_];
 
     /// <summary>The text in the field format, which has the names of the source code.</summary>
@@ -83,13 +85,16 @@ internal sealed class EnumText
     /// <param name="usual">The text that System.Text.Json writes for a value.</param>
     public string ForJson(object value, Func<object, string> usual) => Format(value, usual, JsonNameOf);
 
-    /// <summary>Refuses flags whose names have another number now than the one in their text.</summary>
+    /// <summary>
+    /// Throws if the stored flag names now mean another number than the one stored with them.
+    /// </summary>
     public void Check(string text, object value, ReadRules rules)
     {
         var names = text.AsSpan().TrimEnd();
         if (!_isFlags || names.Length == text.Length) return;
 
-        // Release 0.3.0 may have stored a padded text. A number other than zero begins with a tab.
+        // In data from release 0.3.0, trailing spaces may be mere padding. A nonzero number starts with a
+        // tab.
         if (rules == ReadRules.Release030 && text[names.Length] != One) return;
 
         var stored = 0UL;
@@ -116,7 +121,7 @@ internal sealed class EnumText
         var isNone = bits == 0 && _fields.GetValueOrDefault(bits) is [{ Name: "None" }, ..];
         return isNumber || isNone ? text : text + $"{bits:B}".Replace('0', Zero).Replace('1', One);
 
-        // .NET does not say which of several names it chooses.
+        // Use the first alias, because .NET does not specify which of several names it returns.
         string NameOf(ulong number) => _fields.GetValueOrDefault(number) is [var first, _, ..]
             ? nameOfFirst(first)
             : usual(Enum.ToObject(_type, number));

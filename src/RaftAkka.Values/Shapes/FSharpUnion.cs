@@ -6,9 +6,13 @@ namespace RaftAkka.Typed.Shapes;
 
 /// <summary>One case of an F# union.</summary>
 /// <param name="Name">Its name in the source code.</param>
-/// <param name="KeptName">The same, unless an attribute keeps an earlier name.</param>
+/// <param name="KeptName">
+/// The name from its <c>JsonPropertyName</c> attribute, or else its source name.
+/// </param>
 /// <param name="Number">Its position in the union.</param>
-/// <param name="NumberName">The member in which the field format has that position, if it has it.</param>
+/// <param name="NumberName">
+/// The name of the member that holds that position in the field format, if any.
+/// </param>
 /// <param name="Class">The type of its values: the union, or a subclass.</param>
 /// <param name="FieldTypes">The types of its fields.</param>
 /// <param name="Only">Its one value; null if it has fields.</param>
@@ -16,7 +20,7 @@ internal sealed record UnionCase(
     string Name, string KeptName, int Number, string NumberName, Type Class, Type[] FieldTypes,
     object? Only)
 {
-    /// <summary>The kept name, or that of the source code if two cases would have one name.</summary>
+    /// <summary><c>KeptName</c>, or the source name if two cases would otherwise share a name.</summary>
     public string StoredName { get; init; } = KeptName;
 }
 
@@ -55,8 +59,8 @@ internal sealed class FSharpUnion
         All.GetValue(type, Create) is { } union && !type.IsOfFSharpCore() ? union : null;
 
     /// <summary>
-    /// Whether a member only belongs to other cases than its owner's, as the head of an empty list does. A
-    /// struct in it is all zeros, and means nothing.
+    /// Whether a struct member belongs only to union cases other than the owner's case, like the head of an
+    /// empty list. Such a member is all zeros, and has no meaning.
     /// </summary>
     public static bool IsFiller(Slot member, object owner) =>
         member.Type.IsValueType && member.Shape.Kind == ShapeKind.Composite
@@ -79,14 +83,20 @@ internal sealed class FSharpUnion
     /// <summary>The case of a stored subclass.</summary>
     public UnionCase? FindByClass(string name) => WithSourceName(NameInClass(name)).FirstOrDefault();
 
-    /// <summary>The case's name in that of a subclass: <c>Opened</c>, or <c>_Resumed</c>.</summary>
+    /// <summary>
+    /// Extracts the case name from a subclass name, such as <c>Opened</c> or <c>_Resumed</c>.
+    /// </summary>
     public static string NameInClass(string name) => name.TrimStart('_');
 
-    /// <summary>The case's name in that of a static instance, such as <c>_unique_Resumed</c>.</summary>
+    /// <summary>
+    /// Extracts the case name from a static instance's name, such as <c>_unique_Resumed</c>.
+    /// </summary>
     public static string? NameInInstance(string? name) =>
         name?.Split("_unique_", 2) is ["", var own] ? own : null;
 
-    /// <summary>The cases that share a kept name. The type may be open, or no union at all.</summary>
+    /// <summary>
+    /// The cases that share a <c>KeptName</c>. The type may be an open generic, or not a union.
+    /// </summary>
     public static IEnumerable<IGrouping<string, string>> Twins(Type type)
     {
         if (CoreOfUnion(type) is not { } core) return [];
@@ -111,8 +121,8 @@ internal sealed class FSharpUnion
         return core is not null && Call(core, OfTypes, "IsUnion", type) is true ? core : null;
     }
 
-    // Release 0.5.0 could write cases that share a name, so they fall back to their own names. A third case
-    // may have kept one of those.
+    // Cases that share a stored name fall back to their source names, because release 0.5.0 could write such
+    // unions. This repeats, because a source name may collide with a third case's KeptName.
     private static UnionCase[] WithDistinctNames(UnionCase[] cases)
     {
         if (!cases.Any(IsShared)) return cases;
@@ -156,7 +166,7 @@ internal sealed class FSharpUnion
         var fields = Ask<PropertyInfo[]>(info, "GetFields");
         var only = fields is [] ? Call(core, OfValues, "MakeUnion", info, Array.Empty<object>()) : null;
 
-        // A field of the case takes the name first.
+        // If the case has its own field named _tag, the union's tag is stored as "base._tag".
         var hasOwnTag = fields.SelectMany(one => MethodBodies.UsesOf(one.GetMethod))
             .Any(use => use.Member is FieldInfo { Name: "_tag" });
         return new UnionCase(

@@ -3,8 +3,8 @@ using System.Reflection;
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>
-/// Finds out whether the values of a type can never change, so that a reference to one is a consistent copy.
-/// If in doubt, they can.
+/// Determines whether a type's values are immutable, so that a reference to one is as good as a copy. When in
+/// doubt, the type counts as mutable.
 /// </summary>
 internal static class Immutability
 {
@@ -14,7 +14,8 @@ internal static class Immutability
 
     public static bool IsImmutable(Type type, HashSet<Type>? seen = null)
     {
-        // Numbers, texts and times have an order. A type that refers to itself is as immutable as its rest.
+        // Comparable scalars (numbers, strings and times) are immutable. A type that was already seen counts
+        // as immutable here, so that a recursive type is judged by its other fields.
         if (Scalar.Of(type) is not null && type.IsAssignableTo(typeof(IComparable))) return true;
         if (type.IsPrimitive || type == typeof(Uri) || !(seen ??= []).Add(type)) return true;
         if (Nullable.GetUnderlyingType(type) is { } underlying) return IsImmutable(underlying, seen);
@@ -26,7 +27,7 @@ internal static class Immutability
         // A Nest<T> may have a field of type Nest<List<T>>, and so on for ever.
         if (type.IsGenericType && type.Nesting() > 16) return false;
 
-        // The codec only accepts the known subtypes.
+        // Checking the known subtypes is enough, because the codec accepts no others.
         var subtypes = DerivedTypes.Of(type);
         if ((type.IsAbstract && subtypes.Count == 0) || !subtypes.All(one => IsImmutable(one.Type, seen))) return false;
 

@@ -18,7 +18,7 @@ internal sealed record Instruction(MethodBase Method, int Offset, OpCode Code, R
         .Select(one => (OpCode)one.GetValue(null)!).ToFrozenDictionary(code => code.Value);
 
     /// <summary>The field, method or type that it names; null if it names none.</summary>
-    /// <exception cref="SystemException">That needs a missing assembly or type.</exception>
+    /// <exception cref="SystemException">Resolving it needs a missing assembly or type.</exception>
     public MemberInfo? Member => Code.OperandType is OperandType.InlineField or OperandType.InlineMethod
         or OperandType.InlineType or OperandType.InlineTok
         ? field ??= Method.Module.ResolveMember(
@@ -34,7 +34,7 @@ internal sealed record Instruction(MethodBase Method, int Offset, OpCode Code, R
     /// <summary>The index of the local variable that it uses, as <c>stloc.s</c> does.</summary>
     public int? Local => Code.Name is [_, _, 'l', 'o', 'c', ..] ? Index : null;
 
-    /// <summary>The parameter that it uses; null for <c>this</c>, too.</summary>
+    /// <summary>The parameter that it uses; null if it uses <c>this</c> or no parameter.</summary>
     public ParameterInfo? Parameter => Code.Name is [_, _, 'a', 'r', 'g', ..]
         ? Method.GetParameters().ElementAtOrDefault(Method.IsStatic ? Index : Index - 1)
         : null;
@@ -55,7 +55,9 @@ internal sealed record Instruction(MethodBase Method, int Offset, OpCode Code, R
         }
     }
 
-    /// <summary>How many operands it takes. A behaviour's name lists them, as Popref_pop1 does.</summary>
+    /// <summary>
+    /// How many operands it pops. A <c>StackBehaviour</c> name such as Popref_pop1 lists them.
+    /// </summary>
     public int Pops => Called is { } called
         ? called.GetParameters().Length + (called.IsStatic || Code == OpCodes.Newobj ? 0 : 1)
         : Code.StackBehaviourPop is StackBehaviour.Pop0 ? 0

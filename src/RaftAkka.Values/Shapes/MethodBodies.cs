@@ -7,8 +7,8 @@ using Step = (object Used, bool IsStore);
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>
-/// Lists the fields and methods that a method uses. No value shows which field is behind a property, or
-/// whether an initializer gives the same value on another server; the code does.
+/// Lists the fields and methods that a method's IL uses. Only the IL, not a value, shows which field backs a
+/// property, or whether an initializer gives the same value on another server.
 /// </summary>
 internal static class MethodBodies
 {
@@ -32,7 +32,9 @@ internal static class MethodBodies
         "OrderBy", "OrderByDescending", "Min", "Max", "MinBy", "MaxBy", "Dictionary`", "Set`", "DateTime",
     ];
 
-    /// <summary>Whether a member is wanted, or calls the application's code that uses such a one.</summary>
+    /// <summary>
+    /// Whether a member matches the predicate, or reaches a match through code outside .NET.
+    /// </summary>
     public static bool Reaches(MemberInfo? member, Func<MemberInfo, bool> isWanted, int depth = 0) =>
         member is not null && (isWanted(member) || (depth < CallDepthMax
             && member.DeclaringType?.IsOfDotNet() == false
@@ -58,7 +60,9 @@ internal static class MethodBodies
         || (use.Member is ConstructorInfo made && made.DeclaringType == constructor.DeclaringType!.BaseType
             && OnlyStores(made)));
 
-    /// <summary>Whether a getter fills its field from nothing else, as <c>_items ??= []</c> does.</summary>
+    /// <summary>
+    /// Whether a getter uses only its field and an empty collection, as <c>_items ??= []</c> does.
+    /// </summary>
     public static bool UsesOnly(PropertyInfo property, FieldInfo field) =>
         UsesOf(property.GetMethod).TrueForAll(
             use => use.Member.HasSameMetadataDefinitionAs(field) || MakesEmptyCollection(use.Member));
@@ -74,20 +78,21 @@ internal static class MethodBodies
         UsesOf(property.GetMethod) is [(FieldInfo field, _)]
         && (field.IsStatic || SourcesOf(field, owner) is [FieldInfo { IsStatic: true }]);
 
-    /// <summary>What the statements use that set a field in the constructors of a type.</summary>
+    /// <summary>The members used by the statements that set a field in a type's constructors.</summary>
     /// <remarks>A statement includes the arguments that a subtype passes to its base.</remarks>
     public static List<MemberInfo> SourcesOf(FieldInfo field, Type owner) => Follow(
         field, owner, owner.WithBases().SelectMany(one => one.GetConstructors(Types.Own | Types.Statics))
             .SelectMany(StepsOf).Where(step => step.Used is MemberInfo));
 
     /// <summary>
-    /// What one constructor makes a field of, also through variables, other fields, other constructors and
-    /// the type's own methods. An argument counts by its type.
+    /// The members from which a constructor computes a field, including through locals, other fields, other
+    /// constructors and the type's own methods. A parameter is represented by its type.
     /// </summary>
     public static List<MemberInfo> InputsOf(FieldInfo field, ConstructorInfo? constructor) =>
         constructor?.DeclaringType is { } owner ? Follow(field, owner, Inlined(constructor, owner, 0)) : [];
 
-    // A field is a variable too, and so are all arguments of a call together.
+    // Inlines calls to the type's own methods. Treats each field as a variable, and all arguments of a call
+    // as one variable.
     private static IEnumerable<Step> Inlined(MethodBase method, Type owner, int depth) =>
         StepsOf(method).SelectMany(step => step.Used switch
         {

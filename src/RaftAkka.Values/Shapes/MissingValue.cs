@@ -8,7 +8,9 @@ namespace RaftAkka.Typed.Shapes;
 
 /// <summary>What a reader gives a member that the stored bytes lack.</summary>
 /// <param name="Outline">The <see cref="ValueOutline"/>; undefined if the value varies or is unknown.</param>
-/// <param name="IsInvented">Whether the member gets null or zero although its class does not say so.</param>
+/// <param name="IsInvented">
+/// Whether the member gets null or zero without its class declaring that default.
+/// </param>
 internal readonly record struct MissingValue(JsonElement Outline, bool IsInvented)
 {
     /// <summary>Whether the value comes from a clock, random numbers, the host or a mutable field.</summary>
@@ -52,7 +54,8 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
         Type owner, MemberInfo member, ParameterInfo? parameter, Shape shape,
         Func<(object? Value, bool IsKnown)> read, ConstructorInfo? constructor = null)
     {
-        // An F# record has no defaults, so an option is the way to add a field.
+        // An F# option defaults to None: F# records cannot declare defaults, so options are how fields are
+        // added.
         var lacksDefault = shape.Some is null
             && (parameter is { HasDefaultValue: false } || member.IsDefined(typeof(RequiredMemberAttribute)));
         try
@@ -66,7 +69,8 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
             if (MayVary(owner, member, owner.GetConstructors(Types.Own)))
                 return new(default, isInvented)
                 {
-                    // Another constructor, or a branch that has not run, is no evidence.
+                    // Report a varying value only if the constructor that actually ran produced it. Code in
+                    // another constructor, or in a branch that did not run, proves nothing.
                     IsVarying = constructor is not null && !Equals(value, type.Zero())
                         && MayVary(owner, member, [constructor]),
                 };
@@ -85,9 +89,9 @@ internal readonly record struct MissingValue(JsonElement Outline, bool IsInvente
     }
 
     /// <summary>
-    /// A sample argument for one of the other parameters; null if the type has no sample. Many constructors
-    /// reject null and zero, and a percentage of 100 shows in a member that is computed from it. Stored
-    /// outlines depend on these samples.
+    /// A sample argument for one of the constructor's other parameters; null if the type has no sample. Many
+    /// constructors reject null and zero. Numbers are 100, so that a member computed as a percentage of the
+    /// argument reveals that percentage. Stored outlines depend on these samples.
     /// </summary>
     public static object? SampleOf(Type type) =>
         type == typeof(string) ? "text"

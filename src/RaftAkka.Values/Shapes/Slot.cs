@@ -5,10 +5,12 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RaftAkka.Typed.Shapes;
 
-/// <summary>An attribute that lets a reader without a member skip its value in a message.</summary>
+/// <summary>
+/// Implemented by attributes that let a reader skip a message's member that it does not know.
+/// </summary>
 internal interface IMarksIgnorable;
 
-/// <summary>A member of a type: a field, or a property that stands for ignored fields.</summary>
+/// <summary>A member of a type: a field, or a property that is stored in place of ignored fields.</summary>
 internal sealed class Slot(ShapeCatalog catalog, Type type)
 {
     private bool? _isIgnorable;
@@ -24,7 +26,7 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>Null if only a constructor takes the value.</summary>
     public required Action<object, object?>? Set { get; init; }
 
-    /// <summary>The property of plain JSON that shows the member; null if none does.</summary>
+    /// <summary>The JSON property that exposes the member; null if none does.</summary>
     public required JsonPropertyInfo? Json { get; init; }
 
     /// <summary>Whether this is a property, whose setter may need a constructed object.</summary>
@@ -45,16 +47,21 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>The field that holds the value of a property; null if that is not known.</summary>
     public Slot? Behind { get; init; }
 
-    /// <summary>Whether the getter of a property must give a stored value back.</summary>
+    /// <summary>
+    /// Whether a reader checks that the property's getter returns the value that was stored.
+    /// </summary>
     public bool IsChecked { get; init; }
 
-    /// <summary>Whether the property is computed, and gave release 70fefb1 no value to compare.</summary>
+    /// <summary>
+    /// Whether the property is computed, and its value in data from release 70fefb1 cannot be used for a
+    /// comparison.
+    /// </summary>
     public bool MayDiffer { get; init; }
 
     /// <summary>Whether this is a property whose accessors only read and write its own field.</summary>
     public bool IsAutomatic { get; init; }
 
-    /// <summary>Whether plain JSON fills the object that the getter returns, having no setter.</summary>
+    /// <summary>Whether the property has no setter, so a read populates the object from its getter.</summary>
     public bool IsFilled { get; init; }
 
     public Slot Holder => Behind ?? this;
@@ -71,7 +78,9 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>Whether plain JSON passes the value to a setter or a constructor.</summary>
     public bool IsSetByJson => Json is { Set: not null } or { AssociatedParameter: not null };
 
-    /// <summary>Whether plain JSON may lack the member although the type of its writer had it.</summary>
+    /// <summary>
+    /// Whether plain JSON may omit the member even though the writer's version of the type had it.
+    /// </summary>
     public bool MayBeOmitted(ValueRole role) => Json is not { Options: var options }
         ? role != ValueRole.State
         : Json.ShouldSerialize is not null || Json.IsExtensionData
@@ -94,11 +103,13 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
 
     public bool IsField(MemberInfo used) => Field?.HasSameMetadataDefinitionAs(used) == true;
 
-    /// <summary>Whether a property of this type can show the value of the field, or its items.</summary>
+    /// <summary>Whether a property of the given type can expose the field's value, or its items.</summary>
     public bool Fits(Type shown) => shown.IsAssignableFrom(type) || (Shape.Container is { } all
         && shown.IsAssignableTo(typeof(IEnumerable<>).MakeGenericType(all.Item)));
 
-    /// <summary>Whether the getter gives a value back, comparers aside; null if it cannot tell.</summary>
+    /// <summary>
+    /// Whether the getter returns the given value, ignoring comparers; null if that is unknown.
+    /// </summary>
     public bool? Shows(object owner, object? value)
     {
         if (!IsChecked || (IsPassed && Shape.Container is { IsOrdered: true, ComparerType: not null }))
@@ -110,7 +121,10 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
             : Equals(shown, value) || ValueHash.Of(shown!, Shape) == ValueHash.Of(value!, Shape));
     }
 
-    /// <summary>The object of a get-only property, with its comparer; null if it cannot be filled.</summary>
+    /// <summary>
+    /// Clears and returns the object behind a get-only property, so that a read can populate it and keep its
+    /// comparer. Returns null if the object cannot be populated.
+    /// </summary>
     public object? Emptied(object owner)
     {
         object? kept = null;

@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>
-/// The instances of a type that static members hand out, such as <c>Status.Open</c>. Programs compare them
-/// by reference, so they are stored by name, or refused. A type with its own <c>==</c> is a plain value.
+/// The instances of a type that static members expose, such as <c>Status.Open</c>. Programs compare them by
+/// reference, so they are stored by name, or rejected. A type that overloads <c>==</c> is stored by value.
 /// </summary>
 internal sealed class StaticInstances
 {
@@ -31,7 +31,8 @@ internal sealed class StaticInstances
             var name = $"{(Fits(owner) ? "" : owner.Name + ".")}{MemberFinder.NameOf(field)}";
             var isOwn = (Fits(owner) || Fits(owner.DeclaringType)) && Holds(field.FieldType);
 
-            // An ambient instance has another value on each server. A counter of instances does not.
+            // Do not store an instance by name if it depends on the clock or the host, because it differs
+            // between servers. A static counter of the type's instances is not such a dependency.
             var isNamed = (isOne || isOwn) && !MethodBodies.IsAmbient(field, type) && !IsCache(field);
             if (isNamed && isOne && field.IsInitOnly && IsFixed && shape.EqualsByReference)
                 Constants = [.. Constants, (name, InstancesIn(field).FirstOrDefault())];
@@ -56,29 +57,35 @@ internal sealed class StaticInstances
     /// <summary>Whether the instances of the type never change.</summary>
     public bool IsFixed { get; }
 
-    /// <summary>Whether a value may be a static instance that is no constant.</summary>
+    /// <summary>Whether a value may be a static instance other than those in <c>Constants</c>.</summary>
     public bool MayHold(object value) => _tables.Count > 0 || _named.ContainsKey(value);
 
     public string? ConstantName(object value) =>
         Constants.Length == 0 ? null : Array.Find(Constants, one => one.Value == value).Name;
 
-    /// <summary>The name to store beside the members. It is empty if the value only looks static.</summary>
+    /// <summary>
+    /// The name to store with the value's members. Empty if the value equals a static instance but is not
+    /// one.
+    /// </summary>
     public string? NameOf(object value) => _named.TryGetValue(value, out var known)
         ? known.Hash == HashOf(value) ? known.Name : null
         : Resolve(value) == value ? null : "";
 
-    /// <summary>The static instance that a value stands for, or the value. Older data has no names.</summary>
+    /// <summary>
+    /// Maps a deserialized value to its static instance, or returns it unchanged. Older data has no names.
+    /// </summary>
     public object Resolve(object read, string? name = null, bool isRoot = false)
     {
         if (name == "" || (name is null && !(IsFixed && _named.Count > 0))) return read;
 
-        // Equals may compare only an id, so it cannot tell that a value without a name is a static instance.
+        // Without a stored name, compare all members instead of using Equals, which may compare only an id.
         var byEquals = name is not null && IsFixed && !_shape.EqualsByReference;
         var named = _named.Keys.Where(one => _named[one].Name == name).ToList();
         var like = named.Concat(IsFixed ? _named.Keys : []).FirstOrDefault(one =>
             byEquals ? one.Equals(read) : ValueDiff.AreSame(read, one, _shape));
 
-        // If the program has changed the instance, only its identity is a reason to prefer it.
+        // If the static instance no longer equals the stored value, use it only if reference identity
+        // matters.
         var needsIdentity = _shape.EqualsByReference && (IsFixed || !isRoot) && name?.Contains('.') == false;
         return like ?? (!needsIdentity ? read : name != Listed && named is [var only] ? only
             : throw new JsonException($"{_shape.Type.Display()} has no such static instance '{name}'."));
@@ -95,7 +102,8 @@ internal sealed class StaticInstances
 
     private bool Holds(Type of) => Fits(of.GetElementType() ?? of) || of.GenericTypeArguments.Any(Holds);
 
-    // Code that runs after the static constructor fills it, so another process may lack its instances.
+    // Whether code fills the field after the static constructor, so that another process may lack its
+    // instances.
     private bool IsCache(FieldInfo field) => field.DeclaringType!.GetMembers(Types.Statics | Types.Own)
         .OfType<MethodBase>().Where(one => one is not { IsStatic: true, IsSpecialName: true })
         .Any(one => MethodBodies.Writes(one, field) || (!Fits(field.FieldType)
@@ -106,7 +114,7 @@ internal sealed class StaticInstances
     {
         try
         {
-            // A getter or a Lazy<T> makes its instance at the first use.
+            // Call the getter or evaluate the Lazy<T> first, because they create the instance on first use.
             field.DeclaringType!.GetProperties(Types.Statics)
                 .FirstOrDefault(one => MethodBodies.Writes(one.GetMethod, field))?.GetValue(null);
             var (held, type) = (field.GetValue(null), field.FieldType);
@@ -120,7 +128,8 @@ internal sealed class StaticInstances
         }
     }
 
-    // A private setter that no method of the instance calls only serves constructors and factories.
+    // Whether the fields never change after construction. A private setter is allowed if no instance method
+    // calls it, because then only constructors and factories use it.
     private static bool IsSetOnce(Shape shape)
     {
         if (shape is not { Kind: ShapeKind.Composite, Container: null, HasIgnoredFields: false })

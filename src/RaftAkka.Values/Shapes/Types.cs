@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace RaftAkka.Typed.Shapes;
 
-/// <summary>Small questions about types.</summary>
+/// <summary>Small reflection helpers.</summary>
 internal static class Types
 {
     public const BindingFlags Own =
@@ -49,7 +49,9 @@ internal static class Types
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     public static extern object ShallowCopy(object value);
 
-    /// <summary>The first nodes of a graph and all that they lead to, each once, nearest first.</summary>
+    /// <summary>
+    /// Walks a graph breadth-first from the given nodes, and yields each reachable node once.
+    /// </summary>
     public static IEnumerable<T> Walk<T>(
         IEnumerable<T> first, Func<T, IEnumerable<T>> next, IEqualityComparer<T>? comparer = null)
     {
@@ -61,7 +63,10 @@ internal static class Types
         }
     }
 
-    /// <summary>An object and all that its fields lead to. No enumerator runs, so they may change.</summary>
+    /// <summary>
+    /// An object and all objects reachable through its fields. No collection's enumerator runs, so the
+    /// collections may change meanwhile.
+    /// </summary>
     public static IEnumerable<object> Reach(object first, Func<object, bool> enters) => Walk(
         [first], next => (LiveTypes.Include(next.GetType()) || !enters(next) ? []
             : next is Delegate code ? code.GetInvocationList().Select(one => one.Target)

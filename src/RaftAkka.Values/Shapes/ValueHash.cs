@@ -7,17 +7,18 @@ using System.Text.Json.Serialization;
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>
-/// Hashes values alike in every process. The hash does not depend on the order of sets and dictionaries, on
-/// which objects are shared, or on caches that getters fill. It finds accidents, not attacks.
+/// Computes a hash that is the same in every process. It does not depend on the order of sets and
+/// dictionaries, on which objects are shared, or on caches that getters fill. It is not cryptographic.
 /// </summary>
 internal sealed class ValueHash(Dictionary<object, ulong>? labels)
 {
-    // Raise it with every change of the hash, or two versions report each other as diverged.
+    // Increment this whenever the hash changes, or servers on different releases report each other as
+    // diverged.
     public const int Version = 1;
 
     private static readonly ValueHash Shallow = new(labels: null);
 
-    // An object that may be in a cycle counts by its label: its hash without other such objects.
+    // An object that may be in a cycle is represented by its label: a hash that omits other such objects.
     private readonly Dictionary<object, ulong>? _labels = labels;
     private readonly Queue<(object Value, Shape Shape)> _open = new();
 
@@ -34,7 +35,9 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
         return sum;
     }
 
-    /// <summary>Names the types of a state. Only states of the same types have comparable hashes.</summary>
+    /// <summary>
+    /// A fingerprint of a state's types. Hashes are comparable only if the fingerprints match.
+    /// </summary>
     public static string FormatOf(Shape root)
     {
         var sum = 0UL;
@@ -45,7 +48,8 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
                 .Concat(shape.Scalar?.EnumText?.Definitions
                     ?? (shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []));
 
-            // Static instances are stored by name, so their values belong to the program.
+            // Include the values of static instances: only their names are stored, so the program defines
+            // them.
             foreach (var (_, constant) in shape.Statics.Constants)
                 if (constant?.GetType() == shape.Type) sum += Of(constant, shape);
 
@@ -57,7 +61,7 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
         return $"typed/{Version}/{sum:x16}";
     }
 
-    /// <summary>The key of a dictionary's pairs; null if it is no scalar, or this is no pair.</summary>
+    /// <summary>The key member of a <c>KeyValuePair</c>; null for other types, or a non-scalar key.</summary>
     public static Slot? ScalarKeyOf(Shape pair) => pair.Type.IsMadeFrom(typeof(KeyValuePair<,>))
         ? Array.Find(pair.Members, one => one is { Name: "key", Shape.Kind: ShapeKind.Scalar })
         : null;
@@ -115,14 +119,15 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
         DateTimeOffset time =>
             Mix(shape.Catalog.IsForeign ? 0 : (ulong)time.Offset.Ticks, (ulong)time.UtcTicks),
 
-        // A local time is an instant: each server shows it in its own zone.
+        // Hash a local time as UTC, because each server represents the same instant in its own time zone.
         DateTime time =>
             Mix(1, (ulong)(time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).Ticks),
         JsonNode json => Tokens(Encoding.UTF8.GetBytes(json.ToJsonString())),
         _ => Text(shape.Scalar.Format(value)),
     };
 
-    // A converter may write a set in any order, so a token counts together with its name, but not its place.
+    // A converter may write a set in any order, so each token is hashed with its property name, but without
+    // its position.
     private static ulong Tokens(byte[] json)
     {
         var (sum, name) = (0UL, 0UL);

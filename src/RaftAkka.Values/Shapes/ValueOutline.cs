@@ -77,7 +77,8 @@ internal sealed class ValueOutline
         else if (declared.Subtypes is not []) members["$type"] = declared.NameOf(shape) ?? "";
         if (constant is not null) members["$static"] = constant;
 
-        // Static instances may refer to each other, and each has an outline of its own.
+        // Describe a nested static instance by name only: such instances may refer to each other, and each
+        // has an outline of its own.
         if (constant is not null && depth > 0) return members;
 
         foreach (var member in DataOf(shape).Where(one => !one.IsAmbient))

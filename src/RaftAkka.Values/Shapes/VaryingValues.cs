@@ -9,7 +9,7 @@ namespace RaftAkka.Typed.Shapes;
 /// <summary>Recognizes the clocks and random numbers of .NET, which a replay must not use.</summary>
 internal static class VaryingValues
 {
-    // A Random that is made from a seed repeats its numbers, so only the ways to any other one count.
+    // A seeded Random is deterministic, so only the members that yield some other Random count.
     [SuppressMessage("ApiDesign", "RS0030", Justification = "It only names the clocks, and reads none.")]
     public static bool IsSource(MemberInfo used) => used switch
     {
