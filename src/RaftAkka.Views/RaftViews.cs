@@ -45,11 +45,15 @@ public sealed class RaftViews : IExtension
     /// Starts a view in the background, until the actor system ends. With a .NET host, call
     /// <see cref="RaftViewsHosting.AddView"/> instead.
     /// </summary>
-    /// <typeparam name="TContext">Its tables. The constructor takes <c>DbContextOptions</c>.</typeparam>
+    /// <typeparam name="TContext">
+    /// The view's tables. Its constructor takes <c>DbContextOptions</c>.
+    /// </typeparam>
     /// <typeparam name="THandler">
     /// Its handler. It is created in a scope of its own, and again after each failure.
     /// </typeparam>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all instances.</param>
+    /// <param name="name">
+    /// 1 to 64 letters, digits, dots, dashes or underscores; the same on all instances.
+    /// </param>
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <returns>Creates contexts for queries.</returns>
@@ -131,7 +135,9 @@ public sealed class RaftViews : IExtension
     /// <param name="name">The view's name.</param>
     /// <param name="timeout">The longest wait, in real time. Default 30 s.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="ViewUnavailableException">The message says how far it has got, and why.</exception>
+    /// <exception cref="ViewUnavailableException">
+    /// The view did not catch up. The message gives its progress and the reason.
+    /// </exception>
     public Task WaitForEndAsync(
         string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -144,15 +150,16 @@ public sealed class RaftViews : IExtension
     }
 
     /// <summary>
-    /// Lets a view skip the event at which it is stuck, on all instances. New code tries the event again, and
-    /// skips it if it still fails. Safe to repeat. <see cref="WaitForEndAsync"/> waits for the effect.
+    /// Makes a view skip the event at which it is stuck, on all instances. A later version of the view's code
+    /// tries the event again, and skips it if it still fails. The call is idempotent.
+    /// <see cref="WaitForEndAsync"/> waits for its effect.
     /// </summary>
     /// <param name="name">A view that this system has started, or one of the default journal.</param>
     /// <param name="offset">
     /// The event's offset, as the status, the log and the health check report it.
     /// </param>
     /// <param name="laterEvents">Whether to skip all later events of that event's id, too.</param>
-    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <param name="cancellationToken">Cancels the call, unless it has already been sent.</param>
     /// <exception cref="KeyNotFoundException">The journal has no such view.</exception>
     /// <exception cref="ArgumentOutOfRangeException">
     /// The offset does not belong to an event, belongs to an erase, or every instance has passed it.
@@ -177,9 +184,10 @@ public sealed class RaftViews : IExtension
     public ViewStatus GetStatus(string name) => Find(name).Status;
 
     /// <summary>
-    /// Unhealthy until the view has first reached the journal's end. From then on, it is degraded while it is
-    /// built again, is stuck, lags more than its <see cref="ViewOptions.MaxLag"/>, or has had no answer from
-    /// the journal for 2 s. A built file that is stuck at an event is degraded after a restart, too.
+    /// Reports unhealthy until the view first reaches the journal's end. After that, reports degraded while
+    /// the view is being rebuilt, is stuck, lags more than its <see cref="ViewOptions.MaxLag"/>, or has had
+    /// no answer from the journal for 2 s. A built file that is stuck at an event is still only degraded
+    /// after a restart.
     /// </summary>
     public HealthCheckResult CheckHealth(string name) => Find(name).CheckHealth();
 

@@ -16,12 +16,16 @@ public static class RaftViewsHosting
     /// the scoped <typeparamref name="TContext"/>, or an <see cref="IDbContextFactory{TContext}"/>. Mistakes
     /// in the options fail the start; a journal that does not answer yet does not.
     /// </summary>
-    /// <typeparam name="TContext">Its tables. The constructor takes <c>DbContextOptions</c>.</typeparam>
+    /// <typeparam name="TContext">
+    /// The view's tables. Its constructor takes <c>DbContextOptions</c>.
+    /// </typeparam>
     /// <typeparam name="THandler">
     /// Its handler. It comes from dependency injection, and needs no registration.
     /// </typeparam>
     /// <param name="services">The application's services.</param>
-    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores, on all instances.</param>
+    /// <param name="name">
+    /// 1 to 64 letters, digits, dots, dashes or underscores; the same on all instances.
+    /// </param>
     /// <param name="directory">A local directory of this process. Each view gets a folder in it.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The same services.</returns>

@@ -17,7 +17,7 @@ internal sealed class RunningView(ViewPlan plan)
 {
     private const string Waiting = "This instance waits for it while another one can answer.";
 
-    // Below the timeout of the journal's circuit breaker, whose error would name no cause.
+    // Shorter than the timeout of the journal's circuit breaker, whose error would not explain the cause.
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly ConcurrentDictionary<RunningView, bool> All = new();
@@ -44,7 +44,7 @@ internal sealed class RunningView(ViewPlan plan)
 
         GC.KeepAlive(Meter);
 
-        // The source has no timer to free.
+        // Never disposed, which is safe because it has no timer.
         var stop = new CancellationTokenSource();
         var runner = new ViewRunner(plan, Gate, _progress);
         var node = NodeRuntime.Of(system).Health;
@@ -94,7 +94,8 @@ internal sealed class RunningView(ViewPlan plan)
         }
     }
 
-    // A later build, as after an erase, happens on all copies at once, and must not take them out of service.
+    // A rebuild, as after an erasure, is only degraded. It happens on all instances at once, and must not
+    // take them all out of service.
     public HealthCheckResult CheckHealth()
     {
         if (_absence is not null) return HealthCheckResult.Healthy(_absence);
@@ -107,7 +108,8 @@ internal sealed class RunningView(ViewPlan plan)
         return new HealthCheckResult(health, _progress.Describe());
     }
 
-    // While the release has no verdict, such as without a majority, stale reads still get the file.
+    // Returns null if the catalog rejects this release. Until the catalog decides, which needs a quorum,
+    // stale reads still get the file.
     private Task<SharedFile?> UnlessRefused(Task<SharedFile?> round)
     {
         return plan.Release is { Admitted.IsCompleted: false } release ? AwaitAsync(release) : round;
@@ -119,7 +121,8 @@ internal sealed class RunningView(ViewPlan plan)
         }
     }
 
-    // Waiting for the view only helps while requests can go to a copy that has it.
+    // A view that is being built delays this instance's readiness only if another instance can serve its
+    // queries.
     private async Task<IEnumerable<Problem>> FindProblemsAsync(
         NodeHealth node, ViewRunner runner, CancellationToken stop)
     {

@@ -31,19 +31,22 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
     /// </summary>
     public string? BatchObstacle => _model!.BatchObstacle;
 
-    /// <summary>The classes of the application's interceptors, from then on too.</summary>
+    /// <summary>
+    /// The classes of the application's interceptors. Also valid only after <c>Mistakes</c>.
+    /// </summary>
     public IReadOnlyList<Type> Interceptors { get; private set; } = [];
 
     /// <summary>Says why the class cannot be a view's context.</summary>
     public IReadOnlyList<string> Mistakes()
     {
-        // No scope would fit both the handler, which lives long, and the queries.
+        // A context cannot inject services: no DI scope would fit both the long-lived handler and the
+        // queries.
         var name = typeof(TContext).Name;
         if (typeof(TContext).GetConstructors() is not [var only] || only.GetParameters() is not [var options]
             || !options.ParameterType.IsAssignableFrom(typeof(DbContextOptions<TContext>)))
             return [$"{name} needs one public constructor, which takes only DbContextOptions<{name}>."];
 
-        // This creates the model, whose defaults and seed data become rows.
+        // Create the model in the invariant culture, because its defaults and seed data end up in rows.
         using var culture = InvariantScope.Enter();
         using var connection = new SqliteConnection();
         using var context = NewWithoutFile(connection);
@@ -98,7 +101,7 @@ internal sealed class ViewContexts<TContext>(IServiceProvider services)
         lock (Factory) context.Model.GetRelationalModel();
     }
 
-    // It has no logger, which would get each statement of a build.
+    // The handler's context gets no logger, which would otherwise log every statement of a build.
     public TContext NewWriter(string connectionString, IInterceptor[] interceptors)
     {
         var options = NewOptions().UseSqlite(connectionString).AddInterceptors(interceptors).Options;

@@ -9,15 +9,15 @@ using RaftAkka.Persistence.Views;
 namespace RaftAkka.Views;
 
 /// <summary>
-/// The settings of a view. A change of what it reads, or of its version, builds a new file.
+/// The settings of a view. Changing which events it reads, or its version, rebuilds the view.
 /// </summary>
 public sealed record ViewOptions
 {
     private IReadOnlyList<Type> _aggregates = [];
 
     /// <summary>
-    /// Increment it if a setting changes the rows that old events produce. A change of the code rebuilds the
-    /// file automatically. Default 1.
+    /// Increment this to rebuild the view if a configuration change alters the rows that old events produce.
+    /// Code changes trigger a rebuild automatically. Default 1.
     /// </summary>
     public int Version { get; set; } = 1;
 
@@ -28,7 +28,7 @@ public sealed record ViewOptions
     /// </summary>
     public IReadOnlyList<string> IdPrefixes { get; set; } = [];
 
-    /// <summary>Limits the events that it reads, and that are kept, to a tag. Default null.</summary>
+    /// <summary>Limits the view, and the deleted events kept for it, to this tag. Default null.</summary>
     public string? Tag { get; set; }
 
     /// <summary>
@@ -39,8 +39,8 @@ public sealed record ViewOptions
 
     /// <summary>
     /// The types of the events that the handler gets, with their subtypes; by default none, for all events.
-    /// Other events are filtered out. Unless there is an event mender, they are not deserialized if their
-    /// bytes name their type.
+    /// Other events are filtered out. If their bytes name their type, they are not even deserialized, unless
+    /// there is an event mender.
     /// </summary>
     public IReadOnlyList<Type> EventTypes { get; set; } = [];
 
@@ -68,23 +68,23 @@ public sealed record ViewOptions
     public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The time after which the handler's token is canceled, and its attempt of an event has failed. By
-    /// default null, for no limit.
+    /// How long the handler may take for an event. After that, its token is canceled and the attempt counts
+    /// as failed. By default null, for no limit.
     /// </summary>
     public TimeSpan? HandlerTimeout { get; set; }
 
     /// <summary>The lag above which the health check is degraded. Default 1 minute.</summary>
     public TimeSpan MaxLag { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The path of the journal's section. Default <c>akka.persistence.journal.raft</c>.</summary>
+    /// <summary>The journal's HOCON path. Default <c>akka.persistence.journal.raft</c>.</summary>
     public string JournalPluginId { get; set; } = RaftPersistence.JournalPluginId;
 
-    // Tests that count on a batch raise it.
+    // The time limit of a batch. Tests raise it if they need a batch not to be split.
     internal TimeSpan BatchTimeMax { get; init; } = TimeSpan.FromSeconds(8);
 
     internal HandlerLimits Limits => new(MinBackoff, MaxBackoff, HandlerTimeout, MaxLag);
 
-    // The order of the prefixes must not make another hold.
+    // Sort the prefixes, so that reordering them does not register a different selection with the journal.
     internal ViewSelection Selection => new(
         Encoding.UTF8.GetBytes(Tag ?? ""),
         [.. IdPrefixes.Distinct().Order(StringComparer.Ordinal).Select(Encoding.UTF8.GetBytes)]);

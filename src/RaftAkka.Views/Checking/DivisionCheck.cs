@@ -3,12 +3,13 @@ using RaftAkka.Views.Following;
 
 namespace RaftAkka.Views.Checking;
 
-/// <summary>Builds a view from the same events in several divisions, and compares the rows.</summary>
+/// <summary>Builds a view from the same events in differently sized batches, and compares the rows.</summary>
 internal sealed class DivisionCheck(ViewPlan view, GivenEvents events)
 {
     private const int ShownRowsMax = 5;
 
-    // A batch that times out on a busy machine would come one event at a time, and so hide a difference.
+    // The limit is generous: a batch that timed out on a busy machine would be retried one event at a time,
+    // which would hide a difference.
     private static readonly TimeSpan BatchTimeMax = TimeSpan.FromMinutes(5);
 
     private int _singleCalls;

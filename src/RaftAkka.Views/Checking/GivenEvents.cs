@@ -13,7 +13,7 @@ namespace RaftAkka.Views.Checking;
 internal sealed class GivenEvents : IEventSource
 {
     /// <param name="plan">The view that reads them.</param>
-    /// <param name="events">They get the offsets from 1 on.</param>
+    /// <param name="events">The events, which get offsets starting at 1.</param>
     /// <param name="start">The time of the first event. The others follow a millisecond apart.</param>
     public GivenEvents(ViewPlan plan, IEnumerable<GivenEvent> events, DateTimeOffset start)
     {

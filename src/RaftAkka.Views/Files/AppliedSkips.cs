@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace RaftAkka.Views.Files;
 
-/// <summary>How much a file leaves out at one offset. The numbers are part of the format.</summary>
+/// <summary>Which events a view file skips at one offset. The numeric values are stored.</summary>
 internal enum SkipExtent
 {
     Nothing = 0,
@@ -11,8 +11,8 @@ internal enum SkipExtent
 }
 
 /// <summary>
-/// The skips that apply to a file's rows. The file records each skip before it reaches the event. So if it
-/// has passed a skip without a record, it has handled that event.
+/// The skips that a view file has applied. Each skip is recorded before the file reaches the event. So if the
+/// file is past an offset and has no record for it, that event was handled.
 /// </summary>
 internal sealed class AppliedSkips(SqliteConnection connection)
 {

@@ -3,8 +3,8 @@ using System.Runtime.ExceptionServices;
 namespace RaftAkka.Views.Files;
 
 /// <summary>
-/// Remembers a failure of a handler's context that another copy would not have. A handler that catches errors
-/// to get past a bad event would otherwise also lose rows to a full disk.
+/// Remembers a database error that is specific to this machine, such as a full disk, so that the commit can
+/// fail. Otherwise a handler that catches exceptions to get past a bad event would silently lose rows.
 /// </summary>
 internal sealed class LocalFailures
 {

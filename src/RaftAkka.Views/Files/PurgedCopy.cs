@@ -12,8 +12,8 @@ internal sealed class PurgedCopy(ContextSource contexts, ViewDisk disk, Cancella
     private const int StepsPerCheck = 10_000;
     private const long MiB = 1024 * 1024;
 
-    // A purge reaches all views at once. Only one view copies at a time, or several would count on the same
-    // free space.
+    // A purge reaches all views at once. Only one view copies at a time, because concurrent copies would all
+    // rely on the same free disk space.
     private static readonly SemaphoreSlim Rewriting = new(1);
 
     /// <param name="source">A file that has applied all erases up to <paramref name="through"/>.</param>

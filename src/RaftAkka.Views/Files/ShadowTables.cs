@@ -3,12 +3,12 @@ using Microsoft.Data.Sqlite;
 namespace RaftAkka.Views.Files;
 
 /// <summary>
-/// Clears the tables that SQLite keeps for itself. They hold parts of deleted rows within rows that still
-/// exist, so <c>VACUUM</c> would copy those.
+/// Clears SQLite's internal tables, such as those behind full-text indexes. Their live rows contain parts of
+/// deleted rows, which <c>VACUUM</c> would copy.
 /// </summary>
 internal static class ShadowTables
 {
-    /// <returns>Whether the file has such tables, in which case clearing them has deleted rows.</returns>
+    /// <returns>True if the file has virtual tables or sqlite_stat4, so it needs another VACUUM.</returns>
     public static bool Clear(SqliteConnection connection)
     {
         var tables = TablesOf(connection);
@@ -29,12 +29,14 @@ internal static class ShadowTables
         return tables.ContainsKey("sqlite_stat4") || tables.Values.Any(table => table.IsVirtual);
     }
 
-    // In FTS3, FTS4 and FTS5, a delete only adds a marker, which repeats the words. A merge drops both. An
-    // index of another table's text must not be rebuilt, because the handler may have left rows out.
+    // In FTS3, FTS4 and FTS5, a delete only adds a tombstone that repeats the indexed words. A merge drops
+    // both the entry and the tombstone. An index over another table's text is only merged ("optimize"), not
+    // rebuilt, because the handler may have left rows out of it.
     private static void ClearFullText(SqliteConnection connection, string table, bool hasOwnText) =>
         connection.Run($"INSERT INTO {table}({table}) VALUES (@p0)", hasOwnText ? "rebuild" : "optimize");
 
-    // A node keeps the coordinates of a deleted row until another row overwrites them.
+    // Recreates the table, because an R-tree node keeps a deleted row's coordinates until they are
+    // overwritten.
     private static void ClearRTree(SqliteConnection connection, string table, string definition) =>
         connection.Run(
             $"CREATE TABLE __RaftAkkaRows AS SELECT * FROM {table}; DROP TABLE {table}; {definition}; "

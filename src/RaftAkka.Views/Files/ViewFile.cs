@@ -43,10 +43,10 @@ internal sealed class ViewFile : IDisposable
 
     public long PageBytes { get; }
 
-    /// <summary>The size of the file once it has all pages of its write-ahead log.</summary>
+    /// <summary>The size that the file will have once its write-ahead log is checkpointed.</summary>
     public long Bytes => Pragma("page_count") * PageBytes;
 
-    /// <summary>A batch that needs a larger file fails as on a full disk.</summary>
+    /// <summary>The file's size limit. A batch that would exceed it fails as if the disk were full.</summary>
     public long BytesMax { get; set; } = long.MaxValue;
 
     public long LogBytes => new FileInfo($"{Path}-wal") is { Exists: true } log ? log.Length : 0;
@@ -63,8 +63,8 @@ internal sealed class ViewFile : IDisposable
     /// <summary>The file has no bytes of what was erased up to this offset.</summary>
     public long PurgedThrough { get; }
 
-    /// <param name="path">A new name.</param>
-    /// <param name="fingerprint">Stands for the model and the options.</param>
+    /// <param name="path">The path of the file, which must not exist yet.</param>
+    /// <param name="fingerprint">Identifies the model and the options.</param>
     /// <param name="start">The position before the first event.</param>
     /// <param name="contexts">Creates the context that has the application's tables.</param>
     public static ViewFile Create(
@@ -103,8 +103,8 @@ internal sealed class ViewFile : IDisposable
                 if (connection.Run(changed) is { } name)
                     throw new InvalidDataException($"its table or index {name} is changed or missing");
 
-                // A release or a culture can change a collation, and an index would then hide rows. Only the
-                // slower check looks each row up. Our own collations never change.
+                // A new release or culture can change a custom collation, and its indexes would then miss
+                // rows. Only the slower integrity_check detects that. RaftAkka's own collations never change.
                 if (connection.Run(Collations.FindOthers) is not null
                     && connection.Run("PRAGMA integrity_check(1)") is not "ok" and var misfit)
                     throw new InvalidDataException($"it does not fit the present collations: {misfit}");
@@ -123,16 +123,20 @@ internal sealed class ViewFile : IDisposable
         Position = position;
     }
 
-    /// <summary>Gives the file a model's indexes. It announces the names of those that change.</summary>
-    /// <returns>Why it cannot get them; null if the file has them now.</returns>
-    /// <exception cref="IOException">They would take the disk's reserve.</exception>
+    /// <summary>
+    /// Changes the file's indexes to match a model's, and passes the names of the changed ones to
+    /// <c>announce</c>.
+    /// </summary>
+    /// <returns>Why the indexes cannot be created; null on success.</returns>
+    /// <exception cref="IOException">The indexes would need the disk's reserved space.</exception>
     public string? ChangeIndexes(
         IReadOnlyList<ViewIndex> indexes, ViewDisk disk, Action<string> announce, CancellationToken stop)
     {
         var change = new IndexChange(_connection, indexes);
         if (change.Names.Count == 0) return null;
 
-        // An index is in the sorter's temporary files, in the write-ahead log, and then in the file.
+        // A new index takes space up to three times: in the sorter's temporary files, in the write-ahead log,
+        // and in the file.
         var growth = disk.Measure().TemporaryBytes / (disk.HasTemporaryFiles ? 3 : 2);
         var pagesMax = Pragma("max_page_count");
         announce(string.Join(", ", change.Names));
@@ -168,7 +172,7 @@ internal sealed class ViewFile : IDisposable
     public static ViewFile OpenCopy(string path, ContextSource contexts) =>
         Using(contexts, path, SqliteOpenMode.ReadWrite, _ => { });
 
-    /// <summary>Moves the write-ahead log into the file, and frees its space.</summary>
+    /// <summary>Checkpoints the write-ahead log, and truncates it to free its space.</summary>
     /// <param name="wait">How long to wait for the present readers. Later ones do not delay it.</param>
     public bool TryEmptyLog(TimeSpan wait)
     {
@@ -179,7 +183,7 @@ internal sealed class ViewFile : IDisposable
     /// <summary>Copies the present state into a new file, which has no write-ahead log yet.</summary>
     public ViewFile CopyTo(string path, ContextSource contexts)
     {
-        // A start must not find an unfinished copy.
+        // Write to a temporary name, so that a restart never finds an unfinished copy.
         var draft = $"{path}.new";
         try
         {

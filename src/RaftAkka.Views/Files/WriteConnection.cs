@@ -6,8 +6,8 @@ using SQLitePCL;
 namespace RaftAkka.Views.Files;
 
 /// <summary>
-/// The connection of one handler. Only the view can commit on it, and can take it from a handler that hangs,
-/// which would otherwise keep the file locked.
+/// The SQLite connection of one handler. Only the view can commit on it. The view can also fence it if the
+/// handler hangs, because the handler would otherwise keep the file locked.
 /// </summary>
 internal sealed class WriteConnection : IDisposable
 {
@@ -34,7 +34,8 @@ internal sealed class WriteConnection : IDisposable
         file.Shared.Add(_handle);
         Trace = new StatementTrace(_handle);
 
-        // SQLite turns a refused commit into a rollback, and ends a statement whose look returns 1.
+        // Returning 1 from the commit hook turns the commit into a rollback. Returning 1 from the progress
+        // handler interrupts the statement.
         raw.sqlite3_commit_hook(_handle, _ => _mayCommit ? 0 : 1, null);
         raw.sqlite3_progress_handler(
             _handle, StepsPerLook, _ => _fencer is { } own && own != Thread.CurrentThread ? 1 : 0, null);
@@ -85,8 +86,8 @@ internal sealed class WriteConnection : IDisposable
     }
 
     /// <summary>
-    /// Rolls back, and refuses all later writes. The handler may be using the connection, so this only calls
-    /// SQLite itself, which serializes its threads.
+    /// Rolls back, and rejects all later writes. The handler may still be using the connection, so this calls
+    /// only SQLite's native API, which is thread-safe.
     /// </summary>
     public void Fence()
     {

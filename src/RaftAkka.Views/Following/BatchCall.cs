@@ -4,21 +4,22 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// One call of a handler with several events, and its save. The call fails if its SQL breaks the rule of
+/// Calls a handler with a batch of events, and saves its changes. The call fails if its SQL breaks the rule
+/// of
 /// <see cref="SqlOrder"/>, and the caller then rolls it back.
 /// </summary>
 /// <param name="writer">The handler's connection, within a transaction.</param>
 internal sealed class BatchCall(WriteConnection writer)
 {
-    /// <exception cref="BatchOrderException">The events have to come one at a time.</exception>
+    /// <exception cref="BatchOrderException">The events must be handled one at a time instead.</exception>
     public async Task RunAsync(
         IReadOnlyList<EventEnvelope> envelopes, Func<IReadOnlyList<EventEnvelope>, Task> handle,
         CancellationToken token)
     {
         var rows = writer.Rows;
 
-        // A failed save ends the call, so it needs no savepoint. Within one, SQLite would write the former
-        // pages of each statement to a temporary file.
+        // Turn savepoints off: a failed save fails the whole batch anyway, and within a savepoint SQLite
+        // would copy the pages that each statement changes to a temporary file.
         var hadSavepoints = rows.Database.AutoSavepointsEnabled;
         rows.Database.AutoSavepointsEnabled = false;
         try
@@ -49,7 +50,8 @@ internal sealed class BatchCall(WriteConnection writer)
         }
         catch
         {
-            // After a violation, the handler has seen wrong rows, so its own failure says nothing.
+            // Report an order violation in preference to the handler's exception, which wrong rows may have
+            // caused.
             order.Require();
             throw;
         }

@@ -39,7 +39,7 @@ internal static class FailureCauses
         null => false,
         AggregateException several => several.InnerExceptions.Any(MayPass),
 
-        // A serializer throws it for an event that is too short.
+        // Not transient, although it is an IOException: a serializer throws it for a truncated event.
         EndOfStreamException => false,
         IOException or UnauthorizedAccessException or OutOfMemoryException or OperationCanceledException
             or SocketException or HttpRequestException or RaftClientException

@@ -15,8 +15,8 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
     private TimeSpan _wait = WaitMin;
 
     /// <summary>
-    /// Whether the view should move to a copy of the file. That frees the log when readers never all end, as
-    /// when each one waits for a later query, which waits for the next batch.
+    /// Whether the view should switch to a copy of the file. That frees the write-ahead log if some reader is
+    /// always open, for example when each reader waits for a later query, which waits for the next batch.
     /// </summary>
     public bool NeedsCopy { get; set; }
 
@@ -34,13 +34,14 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
             space = disk.Measure();
         }
 
-        // A new page is first in the write-ahead log, and then also in the file.
+        // The file may grow by only half the free space, because each new page is also in the write-ahead
+        // log.
         var (bytes, growth) = (file.Bytes, Math.Max(space.Bytes, 0) / 2);
         if (_bytesWithSpace is null || growth >= space.Allowance) _bytesWithSpace = bytes;
         file.BytesMax = Math.Max(bytes + growth, _bytesWithSpace.Value + space.Allowance);
     }
 
-    // SQLite starts its log over only at a moment without readers, which overlapping queries never leave.
+    // SQLite resets its write-ahead log only when no reader is open, which never happens if queries overlap.
     private bool MustEmptyLog(ViewSpace space)
     {
         var bytes = file.LogBytes;
@@ -61,7 +62,8 @@ internal sealed class FileBounds(ViewFile file, ViewDisk disk)
         NeedsCopy = file.IsBuilt && file.Bytes < space.Bytes
             && file.LogBytes > Math.Max(file.Bytes, 2 * FileConnection.LogBytesKept);
 
-        // Other queries wait meanwhile, so one long reader must not make the view try at each batch.
+        // Raise the threshold, so that one long reader does not cause an attempt before every batch. Other
+        // queries have to wait during each attempt.
         _logBytesMax = 2 * file.LogBytes;
         _wait = _wait < WaitMax ? 2 * _wait : WaitMax;
     }

@@ -7,9 +7,9 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Replaces a view's file for a purge, while the view serves from that file. A thread makes a
-/// <see cref="PurgedCopy"/>. The view's handler then applies the newer events to the copy. The view
-/// alternates between a page for its file and a page for the copy, so no two handlers run at once.
+/// Replaces a view's file for a purge, while the view keeps serving from that file. A background thread makes
+/// a <see cref="PurgedCopy"/>, and the view's handler then applies the newer events to the copy. The view
+/// applies pages of events to its file and to the copy in turn, so no two handlers run at once.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "EndAsync disposes the fields.")]
 internal sealed class FileRewrite
@@ -31,7 +31,7 @@ internal sealed class FileRewrite
     /// <param name="reached">The view's file has all events and erases up to this offset.</param>
     public FileRewrite(ViewPlan plan, string source, string path, ViewSkips skips, long reached)
     {
-        // The view waits for each page of the copy, so a back-off there would delay its own events.
+        // No back-off in the copy: the view waits for the copy, so a back-off would delay the live file too.
         _plan = plan with { Limits = plan.Limits with { MinBackoff = TimeSpan.Zero } };
         (_skips, _skipRevision, _path, _reached) = (skips, skips.Revision, path, reached);
         Copied = ViewThreads.RunLongAsync(() =>

@@ -7,8 +7,8 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Removes old data beside and within one file: the files of other builds, and for a purge the bytes of
-/// deleted rows. A failure here does not stop the view.
+/// Removes a view's old data: the files of other builds and, for a purge, the bytes of deleted rows in the
+/// current file. A failure here does not stop the view.
 /// </summary>
 internal sealed class FolderCleaner(
     ViewPlan plan, ViewFolder folder, ViewFile file, ViewProgress progress, ViewSkips skips)
@@ -44,7 +44,8 @@ internal sealed class FolderCleaner(
         var mustPurge = purgeThrough > progress.PurgedThrough
             && (purgeThrough <= file.PurgedThrough || (file.IsBuilt && purgeThrough <= reached));
 
-        // Until the file is built, a rollback still finds the former one.
+        // Keep the former file until the new one is built, so that a rollback of the release can still use
+        // it.
         var mustClear = !_hasCleared && file.IsBuilt;
         var backsOff = Failure is not null && plan.Clock.GetElapsedTime(_failedAt) < plan.Limits.MaxBackoff;
         try

@@ -3,7 +3,7 @@ namespace RaftAkka.Views.Following;
 /// <summary>Where a file's events come from: the journal, or a test.</summary>
 internal interface IEventSource
 {
-    /// <summary>Null if no operator can skip its events.</summary>
+    /// <summary>The skipped events; null if this source does not support skipping.</summary>
     ViewSkips? Skips { get; }
 
     /// <summary>

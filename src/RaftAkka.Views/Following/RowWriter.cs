@@ -9,8 +9,9 @@ using RaftAkka.Views.Reading;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// One handler of a view, with its context and its connection. A batch is one transaction. Each call's
-/// changes are saved and then forgotten, so the rows do not depend on where a transaction ends.
+/// One handler of a view, with its context and its connection. A batch is one transaction. After each handler
+/// call, it saves the changes and clears the change tracker, so the rows do not depend on where a transaction
+/// ends.
 /// </summary>
 internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(plan, worker: 0)
 {
@@ -27,9 +28,11 @@ internal sealed class RowWriter(ViewPlan plan, ViewFile file) : ScopedHandler(pl
         EraseNotices.IsNotice(item.Record.Span) && item.Offset > file.Position.BegunAt
         && plan.Selection.ReadsId(item.ReadId()) && plan.Types.ReadsIdOf(item.Record.Span);
 
-    /// <summary>Gives some events to the handler in one call. <see cref="Commit"/> ends that.</summary>
-    /// <param name="first">Has only the first event, which stands for the call.</param>
-    /// <param name="events">The events, without notices.</param>
+    /// <summary>
+    /// Passes several events to the handler in one call. Call <see cref="Commit"/> afterwards.
+    /// </summary>
+    /// <param name="first">A batch with only the first event, which represents the whole call.</param>
+    /// <param name="events">The events, which include no erase notices.</param>
     public Task RunTogetherAsync(ProjectionBatch first, ArraySegment<PendingEvent> events)
     {
         _together = events;

@@ -10,9 +10,9 @@ using RaftAkka.Views.Translating;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Converts the times in tracked rows to UTC, as loading them would. A handler thus sees the same row,
-/// whether or not a batch ended before its event. It also converts before each save, because EF Core sees no
-/// change between a local and a UTC time with the same digits.
+/// Converts the times in tracked entities to UTC, as reloading them would. So a handler sees the same entity
+/// whether or not a batch ended before its event. It also converts before each save, because EF Core detects
+/// no change between a local and a UTC time with the same ticks.
 /// </summary>
 internal sealed class UtcTimes : IDisposable
 {

@@ -13,8 +13,8 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Takes events into one file, a batch in each transaction. A failure rolls its batch back, and the next
-/// handler takes the events before the failed one again.
+/// Applies events to one file, with one transaction per batch. A failure rolls the batch back, and a new
+/// handler instance then applies the events before the failed one again.
 /// </summary>
 internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress progress, IEventSource source)
     : IWatchedWorker
@@ -33,11 +33,13 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
 
     public bool IsStuck => _stuckAt is not null;
 
-    /// <summary>Why only a new build gets past an event; null while this file can continue.</summary>
+    /// <summary>
+    /// Why the view must be rebuilt to get past an event; null while this file can continue.
+    /// </summary>
     public string? Fault { get; private set; }
 
-    /// <summary>Handles the first of some events, and as many more as one batch takes.</summary>
-    /// <returns>Their number; 0 if the caller has to read them again.</returns>
+    /// <summary>Handles one batch from the start of the given events.</summary>
+    /// <returns>The number of events handled; 0 if the caller has to read them again.</returns>
     public async Task<int> TakeAsync(ArraySegment<PendingEvent> events, CancellationToken stop)
     {
         if (events[0].Offset < _stuckAt)
@@ -115,7 +117,7 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         return 0;
     }
 
-    // Nothing here names an event or counts as its attempt, because any event of the call may be the cause.
+    // A failure here is not blamed on an event or counted as an attempt, because any event may be the cause.
     private async Task<int> HandleTogetherAsync(
         RowWriter writer, ArraySegment<PendingEvent> events, CancellationToken stop)
     {
@@ -136,7 +138,8 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         return 0;
     }
 
-    // A handler may do that within each event, where it is no mistake. So one warning is enough.
+    // Warns only once: a handler may break the SqlOrder rule for every batch, and still be correct for single
+    // events.
     private void OnOutOfOrder(ArraySegment<PendingEvent> events, BatchOrderException disorder)
     {
         _size.OnOutOfOrder(events[^1]);
@@ -162,7 +165,9 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
         _size.OnFailed(events[^1]);
     }
 
-    // A built file does not take orphans itself, so that its rows stay those of a new build.
+    // Handles a foreign key violation whose parent row may have been erased. A file that is being built
+    // allows such orphans. A built file is rebuilt instead, so that its rows always match those of a new
+    // build.
     private async Task<bool> PassesAsync(EventFailure failure, CancellationToken stop)
     {
         if (file.Orphans.AreAllowed || !file.Orphans.IsViolation(failure.Error)) return false;
@@ -195,7 +200,8 @@ internal sealed class ViewBatches(ViewPlan plan, ViewFile file, ViewProgress pro
 
     private Exception Explain(Exception error) => plan.Interceptors.Name(CauseOf(error));
 
-    // EF Core's own message only points to the inner exception, and SQLite's names a constraint.
+    // Replaces unhelpful exceptions: EF Core's message only points to the inner exception, and SQLite reports
+    // a rejected commit as a constraint violation.
     private static Exception CauseOf(Exception error) => error switch
     {
         DbUpdateException { InnerException: { } cause } => CauseOf(cause),

@@ -10,17 +10,17 @@ using RaftAkka.Views.Reading;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Follows the journal into one file, for as long as the file is valid. Every page comes from the servers'
-/// state, which checks the file's position. A poll only says when to read.
+/// Applies the journal's events to one file, for as long as the file is valid. Each page of events comes from
+/// a query to the servers, which also validates the file's position. A long poll only signals when to read.
 /// </summary>
 internal sealed class ViewFollower(
     ViewPlan plan, FolderCleaner cleaner, ViewFile file, ViewGate gate, ViewProgress progress,
     ViewSkips skips)
 {
-    // No poll ends at an erase or a purge.
+    // An idle view reads this often, because an erasure or a purge does not end a long poll.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
-    // The time for the waiting queries to open a file that an erase has outdated already.
+    // How long waiting queries get to open a file before it is discarded because of an erasure.
     private static readonly TimeSpan LastQueriesTime = TimeSpan.FromSeconds(1);
 
     private readonly ViewBatches _batches = new(plan, file, progress, new JournalSource(plan, file, skips));
@@ -29,15 +29,18 @@ internal sealed class ViewFollower(
     private Task _poll = Task.CompletedTask;
     private bool _isChecked;
 
-    /// <summary>Is called for each page that shows that the journal has the file's hold.</summary>
+    /// <summary>
+    /// Called for each page that confirms that the journal retains the events this file needs.
+    /// </summary>
     public required Action OnValidPage { get; init; }
 
-    /// <summary>Is called after each page that the file has taken.</summary>
+    /// <summary>Called after each page has been applied to the file.</summary>
     public required Action OnProgress { get; init; }
 
     /// <summary>
-    /// Whether an erase has ended the former file. If each erase ended this build too, frequent erases would
-    /// let no build end. So it first answers the queries that began before the next erase.
+    /// Whether the previous file was discarded because of an erasure. If so, this build first serves the
+    /// queries that began before the next erasure. Otherwise frequent erasures could keep every build from
+    /// finishing.
     /// </summary>
     public required bool FollowsErase { get; init; }
 
@@ -54,7 +57,7 @@ internal sealed class ViewFollower(
     /// <inheritdoc cref="FolderCleaner.Successor"/>
     public ViewFile? Successor => cleaner.Successor;
 
-    /// <summary>After an exception, a further call continues.</summary>
+    /// <summary>Follows the journal. After an exception, call it again to continue.</summary>
     /// <returns>Why the file is invalid; null if the view should move to a copy of it.</returns>
     public async Task<string?> RunAsync(CancellationToken stop)
     {
@@ -126,7 +129,7 @@ internal sealed class ViewFollower(
         progress.OnAsking();
         var read = plan.ReadAsync(file.Position, _reached, stop);
 
-        // Without the journal, stale reads get a file that it has not checked.
+        // If the journal does not answer, let stale reads use the file although it has not been validated.
         if (!_isChecked && file.IsBuilt)
         {
             await plan.EndsWithinAsync(read, ViewProgress.AnswerTimeout, stop).ConfigureAwait(false);
@@ -150,7 +153,7 @@ internal sealed class ViewFollower(
 
     private async Task<bool> TakeAsync(ArraySegment<PendingEvent> items, CancellationToken stop)
     {
-        // A failure of the first event must not keep stale reads from a built file.
+        // Open a built file for stale reads first, so that they work even if the first event fails.
         if (file.IsBuilt) gate.Open(file.Shared, _reached);
         while (items.Count > 0)
         {
@@ -168,7 +171,8 @@ internal sealed class ViewFollower(
         return true;
     }
 
-    // Such a query may see some events of an id that was erased while it waited, and lack the others.
+    // Finishes the build just before an erasure, to serve the waiting queries. Such a query may see only some
+    // events of an id that was erased while it waited.
     private async Task<bool> EndBuildAsync(PendingEvent[] items, PendingEvent erase, CancellationToken stop)
     {
         if (!await TakeAsync(items, stop).ConfigureAwait(false)) return false;
@@ -216,7 +220,7 @@ internal sealed class ViewFollower(
         }
         catch (Exception)
         {
-            // The next read meets the same cause, and reports it.
+            // Ignore the error: the next read fails for the same reason, and reports it.
             await plan.DelayAsync(LookInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -11,7 +11,7 @@ namespace RaftAkka.Views.Following;
 /// <summary>The methods of one instance of the application's handler.</summary>
 /// <param name="HandleAsync">Handles an event.</param>
 /// <param name="EraseAsync">Removes an id; null if the handler cannot.</param>
-/// <param name="Scope">What to dispose after it.</param>
+/// <param name="Scope">The scope to dispose when the handler is no longer used.</param>
 internal sealed record HandlerCalls(
     Func<EventEnvelope, DbContext, CancellationToken, Task> HandleAsync,
     Func<string, DbContext, CancellationToken, Task>? EraseAsync, IAsyncDisposable? Scope)
@@ -24,7 +24,7 @@ internal sealed record HandlerCalls(
     }
 }
 
-/// <summary>One view in one process.</summary>
+/// <summary>The resolved settings and dependencies of one view in one process.</summary>
 internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilter Types, ILoggingAdapter Log)
     : HandlerPlan("view", Name, Limits, Types, Log)
 {
@@ -48,7 +48,9 @@ internal sealed record ViewPlan(string Name, HandlerLimits Limits, EventTypeFilt
     /// <summary>Whether the catalog lets this release run the view; null in the simulator.</summary>
     public ReleaseGate? Release { get; set; }
 
-    /// <summary>Turns the id in the folder into the one that names this process's server.</summary>
+    /// <summary>
+    /// Maps the copy id that is stored in the folder to one that identifies this process's server.
+    /// </summary>
     public required Func<byte[], byte[]> CopyIdNow { get; init; }
 
     /// <summary>Creates the context of each <see cref="FileConnection"/>.</summary>

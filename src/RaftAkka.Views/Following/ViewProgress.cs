@@ -3,10 +3,14 @@ using RaftAkka.Persistence.Views;
 
 namespace RaftAkka.Views.Following;
 
-/// <summary>What a view tells its health check, its queries and the journal. One thread changes it.</summary>
+/// <summary>
+/// A view's status, for its health check, its queries and the journal. It has a single writer.
+/// </summary>
 internal sealed class ViewProgress(ViewPlan plan)
 {
-    /// <summary>Long enough for an election.</summary>
+    /// <summary>
+    /// How long the journal may take to answer before that is a failure. It covers an election.
+    /// </summary>
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
     private const int ShownSkipsMax = 10;
@@ -14,7 +18,7 @@ internal sealed class ViewProgress(ViewPlan plan)
     private volatile Snapshot _now = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether <see cref="IsBuilt"/> has been true since the process began.</summary>
+    /// <summary>Whether <see cref="IsBuilt"/> has been true at any time since the process started.</summary>
     public bool WasBuilt { get; private set; }
 
     public bool IsBuilt => _now.IsBuilt;
@@ -26,8 +30,8 @@ internal sealed class ViewProgress(ViewPlan plan)
     public long PurgedThrough => _now.PurgedThrough;
 
     /// <summary>
-    /// The age of the next event. A view that cannot run may not know that event, so its lag is then the age
-    /// of its failure.
+    /// The age of the oldest unprocessed event. If a failed view does not know that event, the time since the
+    /// failure.
     /// </summary>
     public TimeSpan Lag => _now is var now && (now.PendingTicks ?? now.StoppedTicks) is { } ticks
         ? TimeSpan.FromTicks(Math.Max(plan.Clock.GetUtcNow().UtcTicks - ticks, 1))
@@ -39,7 +43,7 @@ internal sealed class ViewProgress(ViewPlan plan)
             ? Say($"{now.Failure} The journal has not answered for {time.TotalSeconds:0} s.").TrimStart()
             : now.Failure;
 
-    /// <summary>Ends with the next change that the journal should hear of at once.</summary>
+    /// <summary>Completes at the next change that must be reported to the journal immediately.</summary>
     public Task Changed => Volatile.Read(ref _changed).Task;
 
     public string Describe() =>
@@ -56,8 +60,10 @@ internal sealed class ViewProgress(ViewPlan plan)
         Failure = _now.Failure ?? "",
     };
 
-    /// <summary>The view begins another file, or has none.</summary>
-    /// <remarks>The journal hears of it at once: its last report may say that this copy can answer.</remarks>
+    /// <summary>Resets the status when the view starts another file, or has none.</summary>
+    /// <remarks>
+    /// This is reported immediately, because the last report may say that this copy serves queries.
+    /// </remarks>
     public void Restart(long offset) =>
         Set(
             new Snapshot { Offset = offset, Failure = _now.Failure, StoppedTicks = _now.StoppedTicks },
@@ -83,10 +89,11 @@ internal sealed class ViewProgress(ViewPlan plan)
         });
     }
 
-    /// <summary>A handler fails at an event, or takes long for it.</summary>
-    /// <param name="sentence">Says so.</param>
+    /// <summary>Records that the handler fails on an event, or is slow to handle it.</summary>
+    /// <param name="sentence">Describes the problem.</param>
     /// <param name="hasBuiltFile">
-    /// Whether the file was built, perhaps by an earlier process. The view is then as before its restart.
+    /// Whether the file was built, perhaps by an earlier process. If so, the view counts as built, as it did
+    /// before the restart.
     /// </param>
     public void OnStuck(string sentence, bool hasBuiltFile)
     {
@@ -95,7 +102,7 @@ internal sealed class ViewProgress(ViewPlan plan)
     }
 
     /// <summary>The view cannot run. Its lag grows until it has reached the journal's end again.</summary>
-    /// <returns>Whether the sentence is news.</returns>
+    /// <returns>Whether the failure text has changed.</returns>
     public bool OnStopped(string sentence)
     {
         Set(_now with { StoppedTicks = _now.StoppedTicks ?? plan.Clock.GetUtcNow().UtcTicks });
@@ -108,7 +115,7 @@ internal sealed class ViewProgress(ViewPlan plan)
     public void OnSkips(IReadOnlyList<string> offsets) => Set(_now with { Skips = offsets });
 
     /// <param name="sentence">Null if the view is no longer stuck.</param>
-    /// <returns>Whether that is news.</returns>
+    /// <returns>Whether the failure text has changed.</returns>
     public bool SetFailure(string? sentence)
     {
         var isNews = sentence != _now.Failure;

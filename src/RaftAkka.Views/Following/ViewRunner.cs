@@ -10,12 +10,12 @@ using RaftAkka.Views.Reading;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Keeps a valid file of one view: locks its folder, opens or begins the file, and replaces an invalid one.
-/// The file stays open through all other errors, so stale reads outlast an outage of the journal.
+/// Maintains a valid file for one view: locks its folder, opens or creates the file, and replaces an invalid
+/// one. The file stays open through all other errors, so stale reads keep working during a journal outage.
 /// </summary>
 internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress progress)
 {
-    // Queries end a longer back-off, but must not make a view that fails try without a pause.
+    // A query cuts a back-off short, but not below this time, so that a failing view does not retry nonstop.
     private static readonly TimeSpan PauseForQueries = TimeSpan.FromSeconds(1);
 
     private readonly CopyReporter _reporter = new(plan, progress);
@@ -31,15 +31,15 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     private int _errors;
 
     /// <summary>
-    /// Ends when the journal is known to keep the view's events, or has refused the view. It is canceled if
-    /// the view stops before that.
+    /// Completes once the journal is known to retain the view's events, or has rejected the view. It is
+    /// canceled if the view stops before that.
     /// </summary>
     public Task AllowsDeletes => _allowsDeletes.Task;
 
     /// <summary>This copy's id in the journal; null while this process does not own the folder.</summary>
     public byte[]? CopyId => _reporter.Folder?.CopyId;
 
-    /// <summary>Ends without an exception, when the token is canceled and the folder is free.</summary>
+    /// <summary>Runs until the token is canceled, then releases the folder and completes normally.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var culture = InvariantScope.Enter();
@@ -92,7 +92,8 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         await plan.DelayAsync(pause, stop).ConfigureAwait(false);
         await plan.EndsWithinAsync(gate.Wanted, time - pause, stop).ConfigureAwait(false);
 
-        // The next attempt serves these queries, so only later ones end the next back-off.
+        // The next attempt serves the queries that are waiting now, so only newer ones cut the next back-off
+        // short.
         gate.BeforeRead();
     }
 
@@ -111,7 +112,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         return Follow(folder, _file);
     }
 
-    // The readers end on the former file. The next follower deletes it, with its write-ahead log.
+    // Open readers finish on the old file. The next follower deletes that file and its write-ahead log.
     private void ContinueInCopy()
     {
         var folder = _reporter.Folder!;
@@ -162,7 +163,7 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         }
     }
 
-    // Closes a file that cannot get the model's indexes.
+    // Updates the file's indexes to match the model. If that fails, closes the file and returns null.
     private ViewFile? WithIndexes(ViewFile file, CancellationToken stop)
     {
         var isKept = false;
@@ -195,11 +196,12 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
         var hold = await ViewRegistration.RegisterAsync(plan, stop).ConfigureAwait(false);
         progress.OnAnswer(lastOffset: 0);
 
-        // A purge must know of the copy before it has any rows.
+        // Report this copy to the journal before it has any rows, so that a purge waits for it.
         progress.OnPurged(through: 0);
         await _reporter.SendAsync(stop).ConfigureAwait(false);
 
-        // The queries that wait now need no later offset, so no further erase can keep them waiting.
+        // Let the waiting queries wait only for the build's starting offset, so later erasures cannot delay
+        // them.
         gate.BeforeRead();
         var start = await ViewRegistration.BeginAsync(plan, hold, stop).ConfigureAwait(false);
         gate.AfterRead(start.BegunAt);
@@ -234,11 +236,11 @@ internal sealed class ViewRunner(ViewPlan plan, ViewGate gate, ViewProgress prog
     {
         if (error is ViewRefusedException) _allowsDeletes.TrySetResult();
 
-        // Such a call has waited for the client's whole timeout, and the next one should not come late.
+        // Reset the back-off: such a call has already waited for the client's whole timeout.
         if (error is RaftClientException { Kind: FailureKind.Unavailable }) _errors = 0;
         else progress.OnAnswer(progress.LastOffset);
 
-        // No purge needs to wait for a copy that has nothing.
+        // A copy without files has no erased data, so report it as purged and let no purge wait for it.
         if (_file is null && _reporter.Folder is { HasFiles: false } && !_dropped.Exists(file => file.IsOpen))
             progress.OnPurged(long.MaxValue);
         if (progress.OnStopped($"It cannot run, and waits: {ProjectionText.Of(error)}."))

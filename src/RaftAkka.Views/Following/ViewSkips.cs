@@ -8,8 +8,9 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Following;
 
 /// <summary>
-/// Keeps one file consistent with the journal's skips. A copy never skips an event on its own. It reports its
-/// outcome to the journal, and then follows the decision for its code version, as all copies do.
+/// Keeps one file consistent with the skips stored in the journal. An instance's copy of a view never skips
+/// an event on its own. It reports its outcome to the journal, and then follows the decision for its code
+/// version, as all copies do.
 /// </summary>
 /// <remarks>
 /// If an operator skips the event at which this copy is stuck, the decision is to skip. A code version that
@@ -17,7 +18,9 @@ namespace RaftAkka.Views.Following;
 /// </remarks>
 internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progress)
 {
-    /// <summary>New code skips an event after this many consecutive failures.</summary>
+    /// <summary>
+    /// A code version that retries a skipped event skips it too after this many consecutive failures.
+    /// </summary>
     public const int AttemptsMax = 5;
 
     // The skips whose latest decision this copy has made, or has found to belong to its code version.
@@ -32,7 +35,9 @@ internal sealed class ViewSkips(ViewPlan plan, ViewFile file, ViewProgress progr
     /// <summary>The journal's revision of the skips that this copy follows.</summary>
     public long Revision { get; private set; }
 
-    /// <summary>Whether this code has now failed often enough at an event that it may skip.</summary>
+    /// <summary>
+    /// Whether this code version has failed <c>AttemptsMax</c> times on an event that it may skip.
+    /// </summary>
     public bool IsTrialOver => _suspect.Failures >= AttemptsMax
         && _all.TryGetValue(_suspect.Offset, out var skip) && skip.IsUsedBy(Code) is null;
 

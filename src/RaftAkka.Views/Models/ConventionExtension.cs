@@ -12,7 +12,7 @@ internal abstract class ConventionExtension
 {
     public DbContextOptionsExtensionInfo Info => new ExtensionInfo(this);
 
-    /// <summary>It must add its own class as an <see cref="IConventionSetPlugin"/>.</summary>
+    /// <summary>An override must register its own class as an <see cref="IConventionSetPlugin"/>.</summary>
     public abstract void ApplyServices(IServiceCollection services);
 
     public abstract void ProcessModelFinalizing(

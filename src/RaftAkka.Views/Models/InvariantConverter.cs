@@ -5,7 +5,8 @@ using RaftAkka.Typed;
 namespace RaftAkka.Views.Models;
 
 /// <summary>
-/// A wrapper around one of the application's converters. The model's facts describe the inner converter.
+/// Wraps one of the application's converters. <c>ModelFacts</c> describes the inner converter, not the
+/// wrapper.
 /// </summary>
 internal interface IWrapsConverter
 {
@@ -13,8 +14,8 @@ internal interface IWrapsConverter
 }
 
 /// <summary>
-/// Runs a converter in the invariant culture. A query calls it under the culture of its request, and must
-/// read the text that it has written for the handler.
+/// Runs a converter in the invariant culture. A query runs in its request's culture, but must be able to
+/// parse the text that the converter wrote for the handler.
 /// </summary>
 internal sealed class InvariantConverter<TModel, TProvider>(ValueConverter inner)
     : ValueConverter<TModel, TProvider>(

@@ -12,7 +12,7 @@ internal static class InventedValues
 
     private const string WayOut = "If no query needs it, mark the context with [AllowNonDeterministic].";
 
-    // Within JSON, a key is only a position.
+    // Types mapped to JSON are exempt, because their generated key is only a position in an array.
     public static IEnumerable<string> InKeys(IModel model) =>
         from type in model.GetEntityTypes()
         where !type.IsMappedToJson()

@@ -5,16 +5,17 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace RaftAkka.Views.Models;
 
-/// <summary>One answer of a model, such as <c>IsNullable</c> of <c>Order.Note</c>.</summary>
+/// <summary>One metadata value of an EF Core model, such as <c>IsNullable</c> of <c>Order.Note</c>.</summary>
 internal sealed record ModelFact(string Subject, string Question, string Answer);
 
 /// <summary>
-/// Asks a model every question that EF Core's public read-only interfaces offer, and reads every annotation.
-/// Only what is listed here is left out, so a feature that nobody has thought of still changes the facts.
+/// Describes a model by calling every parameterless member (a "question") of EF Core's public read-only
+/// interfaces, and reading every annotation. Only the members listed here are left out, so even a feature
+/// that this class does not know changes the description.
 /// </summary>
 internal sealed class ModelFacts
 {
-    // These differ between patches of EF Core, have namespaces, or are about indexes.
+    // These members differ between patch releases of EF Core, return namespaces, or describe indexes.
     private static readonly HashSet<string> Ignored =
     [
         $"{nameof(IReadOnlyModel)}.{nameof(IReadOnlyModel.GetProductVersion)}",
@@ -31,7 +32,7 @@ internal sealed class ModelFacts
         $"{nameof(IReadOnlyAnnotatable)}.{nameof(IReadOnlyAnnotatable.GetAnnotations)}",
     ];
 
-    // GivenValues has the defaults, without those that each start invents.
+    // Default values are covered by GivenValues, which leaves out those that differ at each start.
     private static readonly string[] IgnoredAnnotations =
         ["ProductVersion", RelationalAnnotationNames.DefaultValue];
 
@@ -74,7 +75,7 @@ internal sealed class ModelFacts
         && !Ignored.Contains(NameOf(method)) && IsSupported(method)
         && method.DeclaringType!.GetProperties().Where(one => one.GetMethod == method).All(IsSupported);
 
-    // The model's random id is such an internal member.
+    // Excludes obsolete and internal members, such as the model's random id.
     private static bool IsSupported(MemberInfo member) => !member.IsDefined(typeof(ObsoleteAttribute))
         && !member.IsDefined(typeof(EntityFrameworkInternalAttribute));
 
@@ -85,7 +86,8 @@ internal sealed class ModelFacts
         while (_unasked.TryDequeue(out var next))
             facts.AddRange(Ask(next.Part).Select(one => new ModelFact(next.Name, one.Question, one.Answer)));
 
-        // The model says which members of its own classes are stored.
+        // List the members of unmapped types only. For a mapped type, the model already says which are
+        // stored.
         while (_types.TryTakeMentioned(out var type))
             if (!_mapped.Contains(type))
                 facts.Add(new(TypeShapes.NameOf(type), "members", TypeShapes.MembersOf(type, _text.Of)));

@@ -6,8 +6,9 @@ using Microsoft.EntityFrameworkCore;
 namespace RaftAkka.Views.Models;
 
 /// <summary>
-/// Names the types that a model mentions, and describes the application's own. A converter that writes an
-/// enum or an object as text stores the names of its members, which EF Core's model does not have.
+/// Names the types that a model mentions, and describes the members of the application's types. EF Core's
+/// model does not include those members, but a converter that writes an enum or an object as text stores
+/// their names.
 /// </summary>
 internal sealed class TypeShapes
 {
@@ -22,7 +23,7 @@ internal sealed class TypeShapes
     public static bool IsAutomatic(PropertyInfo property) =>
         property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
 
-    /// <summary>The name has no namespace, so a class can move without a build.</summary>
+    /// <summary>The name omits the namespace, so that moving a class does not change it.</summary>
     public static string NameOf(Type type)
     {
         if (type.IsAssignableTo(typeof(DbContext))) return "context";

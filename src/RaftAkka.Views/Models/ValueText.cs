@@ -15,14 +15,15 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Views.Models;
 
 /// <summary>
-/// Turns any value in a model into words with spaces between them. They depend on no culture, hash code or
-/// address. Of what code has captured, they have only scalars, their collections, and JSON options.
+/// Describes any value in a model as space-separated words that depend on no culture, hash code or address.
+/// Of the values that a lambda has captured, it includes only scalars, collections of them, and JSON options.
 /// </summary>
-/// <param name="types">Hears of the types that are mentioned.</param>
+/// <param name="types">Collects the types that are mentioned.</param>
 /// <param name="describePart">Describes a part of the model; returns null for other objects.</param>
 internal sealed class ValueText(TypeShapes types, Func<object, string?> describePart)
 {
-    // An annotation or a seed may have an object that reaches much of the application.
+    // Limits the depth, because an annotation or seed data may hold an object that reaches much of the
+    // application.
     private const int ObjectDepthMax = 5;
 
     private readonly HashSet<object> _open = new(ReferenceEqualityComparer.Instance);
@@ -49,7 +50,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         }
         catch (Exception e)
         {
-            // An object of the application may refuse to be read.
+            // An application's object may throw when it is read.
             return $"throws {e.GetType().Name}";
         }
         finally
@@ -58,7 +59,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         }
     }
 
-    /// <summary>A question that does not apply to its object may throw. That is an answer, too.</summary>
+    /// <summary>Describes a getter's result, or the exception that it throws if it does not apply.</summary>
     public string OfResult(Func<object?> ask)
     {
         try
@@ -76,7 +77,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
             && contract.GetGenericTypeDefinition() is var open
             && (open == typeof(ISet<>) || open == typeof(IReadOnlyDictionary<,>)));
 
-    // Other getters compute something, such as the time of day.
+    // Only settable or automatic properties count. Other getters may compute a value such as the time of day.
     private static bool IsStored(PropertyInfo property) => property.GetIndexParameters() is []
         && property.GetMethod is { IsPublic: true } && !property.PropertyType.IsByRefLike
         && (property.CanWrite || TypeShapes.IsAutomatic(property));
@@ -110,7 +111,8 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         ValueComparer comparer => OfAll(comparer.EqualsExpression, comparer.SnapshotExpression),
         JsonValueReaderWriter json => Of(json.GetType()),
 
-        // .NET numbers the methods that it compiles from expressions, in the order of this process.
+        // Omit the name of a compiled expression: .NET numbers those in the order in which this process
+        // compiles them.
         Delegate { Method.DeclaringType: null } => Opaque("compiled"),
         Delegate call => InCode(() => OfAll(call.Method, call.Target)),
         JsonSerializerContext context => OfAll(context.GetType(), context.Options),
@@ -146,7 +148,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         }
     }
 
-    // A captured pool or cache of other objects has another size in each process.
+    // Leaves complex objects out of captured collections: a pool or a cache has another size in each process.
     private bool CountsAsItem(object? item)
     {
         if (!_isInCode || item is null or IEnumerable or Delegate or Expression) return true;
@@ -189,7 +191,7 @@ internal sealed class ValueText(TypeShapes types, Func<object, string?> describe
         var isPair = CapturedMembers.IsPair(type);
         var properties = type.GetProperties(Public).Where(property => isPair || IsStored(property));
 
-        // These options get their resolver with their first use, and their list has no setter.
+        // Omit TypeInfoResolver, which is only set on first use. Add Converters, which has no setter.
         if (value is JsonSerializerOptions)
             properties = properties.Where(one => one.Name != nameof(JsonSerializerOptions.TypeInfoResolver))
                 .Append(type.GetProperty(nameof(JsonSerializerOptions.Converters))!);

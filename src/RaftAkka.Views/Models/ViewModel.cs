@@ -7,7 +7,7 @@ using RaftAkka.Views.Files;
 
 namespace RaftAkka.Views.Models;
 
-/// <summary>What the model of EF Core means for the rows of a view.</summary>
+/// <summary>Extracts from an EF Core model everything that affects a view's rows.</summary>
 internal sealed class ViewModel
 {
     private readonly TypeShapes _types = new();
@@ -17,7 +17,7 @@ internal sealed class ViewModel
 
     public ViewModel(DbContext context)
     {
-        // The model for run time lacks seed data, collations and more.
+        // Use the design-time model, because the runtime model lacks seed data, collations and more.
         var model = context.GetService<IDesignTimeModel>().Model;
         var again = TryCreateAgain(context) ?? model;
         _schema = new ModelSchema(context, model);
@@ -30,10 +30,14 @@ internal sealed class ViewModel
         Mistakes = [.. InventedValues.InKeys(model), .. invented];
     }
 
-    /// <summary>Says why copies with this model would differ, and cannot start.</summary>
+    /// <summary>
+    /// The reasons why this model would give different rows on each instance. Each fails the start.
+    /// </summary>
     public IReadOnlyList<string> Mistakes { get; }
 
-    /// <summary>Names a part that makes events come one at a time; null if the model has none.</summary>
+    /// <summary>
+    /// The model feature that forces events to be handled one at a time; null if there is none.
+    /// </summary>
     public string? BatchObstacle { get; }
 
     public ViewCode Code => _types.Code;
@@ -41,7 +45,8 @@ internal sealed class ViewModel
     /// <param name="settings">All else that decides the rows, apart from the events.</param>
     public FileLayout LayoutWith(IEnumerable<LayoutPart> settings)
     {
-        // A unique index decides rows: a past event may have violated it, or the handler may rely on that.
+        // Unique indexes are part of the layout, because they affect the rows: a past event may have violated
+        // one, and the handler may rely on such a violation.
         var constraints = _schema.Indexes.Select(index => index.Constraint).OfType<string>();
         var seeds = _given.SeedRows.Select(row => string.Join<GivenValue>(' ', row));
 
@@ -70,13 +75,14 @@ internal sealed class ViewModel
         }
         catch (Exception)
         {
-            // EF Core calls OnModelCreating once, and an application may rely on that.
+            // A second OnModelCreating call may fail, because applications may rely on EF Core calling it
+            // only once.
             return null;
         }
     }
 
-    // OnModelCreating may let a converter or a filter capture a random salt or the time. Such words would
-    // build the view at each start.
+    // Masks the values that differ between two creations of the model, such as a random salt or a time that a
+    // converter or filter has captured. They would otherwise cause a rebuild at each start.
     private IEnumerable<string> StableFacts(IModel model, IModel again)
     {
         var others = ModelFacts.Of(again, new TypeShapes()).ToLookup(fact => (fact.Subject, fact.Question));

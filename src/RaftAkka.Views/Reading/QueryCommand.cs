@@ -14,7 +14,8 @@ internal sealed class QueryCommand : SqliteCommand
 
     private StatementWatch? Watch => (Connection as QueryConnection)?.Watch;
 
-    // An earlier statement of the same command may have had an effect, such as a temporary table.
+    // Only a single statement can be retried. With several, an earlier one may already have had an effect,
+    // such as creating a temporary table.
     private bool IsRepeatable => !CommandText.AsSpan().TrimEnd().TrimEnd(';').Contains(';');
 
     // The other synchronous methods call this one.
@@ -23,7 +24,8 @@ internal sealed class QueryCommand : SqliteCommand
         if (!_hasWaited) WaitAsync(WaitMode.Blocking).GetAwaiter().GetResult();
         if (Connection is { } connection && connection.Handle != _lastHandle)
         {
-            // A connection forgets its commands when it closes, and has to know them to close the next file.
+            // Register with the connection again. It forgets its commands when it closes, but has to know
+            // them to close the next file.
             Connection = null;
             Connection = connection;
             _lastHandle = connection.Handle;

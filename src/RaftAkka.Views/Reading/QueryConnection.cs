@@ -19,7 +19,10 @@ namespace RaftAkka.Views.Reading;
 /// <param name="context">The context that owns the connection.</param>
 internal abstract class QueryConnection(QuerySource source, DbContext context) : SqliteConnection(NoFile)
 {
-    /// <summary>A closed connection names no file, so that no other connection can skip the wait.</summary>
+    /// <summary>
+    /// The connection string while closed. It names no file, so that nobody can use it to open the file
+    /// without waiting for the view.
+    /// </summary>
     public const string NoFile = "Data Source=(the file of a view);Mode=ReadOnly";
 
     private readonly List<SqliteDataReader> _readers = [];
@@ -36,7 +39,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     private bool AllowsStale => QuerySource.AllowsStaleReads(context);
 
-    // A reader that is past its last row holds no state any more, even if it is still open.
+    // A reader that is past its last row no longer holds a read snapshot, even if it is still open.
     private bool IsReading => _readers.Exists(reader =>
         reader is { IsClosed: false, Handle: { } statement } && raw.sqlite3_stmt_busy(statement) != 0);
 
@@ -66,8 +69,9 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     public override SqliteTransaction BeginTransaction(IsolationLevel isolationLevel, bool deferred) =>
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
 
-    // A collation must sort as it did for the handler, which wrote the indexes. The other overload calls this
-    // one. Our own collations ignore the culture, so they skip the cost of switching it.
+    // Runs a collation in the invariant culture, so that it sorts as it did when the handler wrote the
+    // indexes. RaftAkka's own collations ignore the culture, and skip that cost. The other overload calls
+    // this one.
     public override void CreateCollation<T>(string name, T state, Func<T, string, string, int>? comparison)
     {
         var needsCulture = comparison is not null && name is not (Collations.Decimal or Collations.Instant);
@@ -119,7 +123,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     {
         if (State == ConnectionState.Open) return;
 
-        // The application's interceptors would not prepare the connection.
+        // Only the context may open the connection, or the application's interceptors would not prepare it.
         if (!_contextOpens && context.Database.GetDbConnection() == this)
             throw new SqliteException(
                 $"Only its context can open a connection to the view '{source.Name}'. Call "
@@ -129,7 +133,8 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
         {
             mode.Token.ThrowIfCancellationRequested();
 
-            // The first command waits for the view to catch up, unless it has done so for another file.
+            // Opening accepts a stale file, because the first command waits for the view to catch up. The
+            // exception is a reopening, whose command has already waited, but for the previous file.
             _file = await source.WaitAsync(AllowsStale || !_hasWaited, mode).ConfigureAwait(false);
 
             // The view can drop the file between the wait and the opening.
@@ -158,8 +163,8 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
         }
     }
 
-    // Within a transaction, or while a reader has rows, SQLite shows a command the state of that. So a wait
-    // would be useless in a split query, or in a query within the loop over another one.
+    // Does not wait in a transaction or while a reader has rows, because SQLite then gives each command the
+    // same read snapshot. That covers split queries, and queries inside a loop over another query.
     private async Task CatchUpAsync(WaitMode mode)
     {
         if (State != ConnectionState.Open || _hasWaited || IsReading || IsInTransaction) return;
@@ -179,7 +184,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
             if (mode.IsAsync) await owner.OpenAsync(mode.Token).ConfigureAwait(false);
             else owner.Open();
 
-            // The context counts its openings, so this leaves the connection open.
+            // The context counts how often the connection was opened, so this Close leaves it open.
             owner.Close();
         }
         finally

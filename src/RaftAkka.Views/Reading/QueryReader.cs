@@ -8,7 +8,7 @@ namespace RaftAkka.Views.Reading;
 
 /// <summary>
 /// Reads each row of a query under its <see cref="StatementWatch"/>, whichever library consumes the rows.
-/// SQLite's own reader has no constructor for a subclass.
+/// It wraps SQLite's reader, which has no constructor that a subclass could call.
 /// </summary>
 [SuppressMessage("Design", "CA1010", Justification = "The interface comes from the base class.")]
 internal sealed class QueryReader(SqliteDataReader inner, StatementWatch watch) : DbDataReader

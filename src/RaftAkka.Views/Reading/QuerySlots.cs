@@ -10,7 +10,9 @@ namespace RaftAkka.Views.Reading;
 [SuppressMessage("Design", "CA1001", Justification = "The semaphores have no wait handles.")]
 internal sealed class QuerySlots(int count)
 {
-    /// <summary>How many more slow asynchronous statements may block a thread for a slot.</summary>
+    /// <summary>
+    /// How many slow asynchronous statements may block their threads while waiting for a slot.
+    /// </summary>
     public const int BlockedMax = 16;
 
     private readonly SemaphoreSlim _slots = new(count);
@@ -33,7 +35,9 @@ internal sealed class QuerySlots(int count)
 
     public void ReleasePermit() => _permits.Release();
 
-    /// <summary>Blocks until a slot is free. SQLite calls it, so it never throws.</summary>
+    /// <summary>
+    /// Blocks until a slot is free. It never throws, because it runs in a callback from SQLite.
+    /// </summary>
     public bool TryTake(TimeSpan timeout, CancellationToken token)
     {
         var asked = _slots.WaitAsync(timeout, token);

@@ -5,7 +5,9 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Reading;
 
 /// <summary>How one call waits.</summary>
-/// <param name="IsAsync">False if it blocks its thread. The tasks of its steps are then complete.</param>
+/// <param name="IsAsync">
+/// False if the call blocks its thread, so all its tasks complete synchronously.
+/// </param>
 /// <param name="Token">Ends an asynchronous wait.</param>
 internal readonly record struct WaitMode(bool IsAsync, CancellationToken Token = default)
 {

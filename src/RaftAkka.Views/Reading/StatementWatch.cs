@@ -4,10 +4,10 @@ using SQLitePCL;
 namespace RaftAkka.Views.Reading;
 
 /// <summary>
-/// Watches the statements of one open connection, through SQLite's progress handler. It stops a canceled one,
-/// and lets a slow one compute only with one of the <see cref="QuerySlots"/>. An asynchronous call also needs
-/// a permit before it blocks its thread for a slot. A quick lookup needs neither, because it ends before
-/// SQLite first calls the handler.
+/// Watches the statements of one open connection, through SQLite's progress handler. It interrupts a canceled
+/// statement, and lets a slow one run only while it holds one of the <see cref="QuerySlots"/>. An
+/// asynchronous call also needs a permit before it may block its thread to wait for a slot. A quick lookup
+/// needs neither, because it finishes before SQLite first calls the handler.
 /// </summary>
 internal sealed class StatementWatch : IDisposable
 {

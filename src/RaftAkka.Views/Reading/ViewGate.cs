@@ -4,15 +4,16 @@ using RaftAkka.Views.Files;
 namespace RaftAkka.Views.Reading;
 
 /// <summary>
-/// Lets queries wait for a view's file. A query that reads its writes needs a read of the journal that began
-/// after it, and a file that has reached that read's end. So queries share the reads of the view itself,
-/// which also check the file. All members are thread-safe.
+/// Lets queries wait for a view's file. To see the caller's earlier writes, a query needs a journal read that
+/// began after the query, and a file that has reached that read's last offset. Queries share the view's own
+/// journal reads for this, which also validate the file. All members are thread-safe.
 /// </summary>
 internal sealed class ViewGate
 {
     private readonly Lock _lock = new();
 
-    // A round is the queries that arrived between two reads. Its result is the file, or null after the end.
+    // A round groups the queries that arrived between two journal reads. Its result is the file, or null if
+    // the view has stopped.
     private readonly List<TaskCompletionSource<SharedFile?>> _asked = [];
     private readonly Queue<(long End, TaskCompletionSource<SharedFile?> Round)> _answered = new();
     private TaskCompletionSource<SharedFile?>? _unasked;
@@ -21,7 +22,7 @@ internal sealed class ViewGate
     private bool _isWanted;
     private bool _hasEnded;
 
-    /// <summary>Ends when the view has a reason to read the journal at once.</summary>
+    /// <summary>Completes when the view should read the journal immediately.</summary>
     public Task Wanted => Volatile.Read(ref _wanted).Task;
 
     /// <summary>Whether a query has met damage since the file was opened.</summary>
@@ -43,7 +44,8 @@ internal sealed class ViewGate
     {
         lock (_lock)
         {
-            // A query that fails late must not condemn the next file, which no query has got yet.
+            // Ignore the report if no file is open: it concerns the previous file, not the one being
+            // prepared.
             IsDamaged = _opened.Task.IsCompleted;
             Want();
         }
@@ -69,7 +71,9 @@ internal sealed class ViewGate
         }
     }
 
-    /// <summary>Gives a built file to stale reads, and to the queries whose end it has reached.</summary>
+    /// <summary>
+    /// Gives a built file to stale reads, and to the queries whose required offset it has reached.
+    /// </summary>
     public void Open(SharedFile file, long reached)
     {
         lock (_lock)
@@ -80,7 +84,10 @@ internal sealed class ViewGate
         }
     }
 
-    /// <summary>Takes the file back. The next one may be of a journal with other offsets.</summary>
+    /// <summary>
+    /// Withdraws the file. Waiting queries need a new journal read, because the next file's offsets may
+    /// differ.
+    /// </summary>
     public void Close()
     {
         lock (_lock)
@@ -102,7 +109,7 @@ internal sealed class ViewGate
         }
     }
 
-    // The view continues within that work item, so it does not queue behind the queries that wait for it.
+    // The view's continuation runs inline in this work item, so it does not queue behind the waiting queries.
     private void Want()
     {
         if (!_isWanted) PoolWork.Shared.Run(_wanted.SetResult, preferLocal: true);

@@ -27,8 +27,8 @@ internal sealed class Comparisons(Func<Expression, Expression> rewrite)
         var isEnum = first.Type.Plain().IsEnum || second.Type.Plain().IsEnum;
         var isComputed = !Scalars.IsBare(first) || !Scalars.IsBare(second);
 
-        // A computed enum may be a number while the column stores names. And for a computed bool, EF Core
-        // writes a = b IN (...).
+        // Compare in .NET: a computed enum may be a number while the column stores names, and for a computed
+        // bool, EF Core writes "a = b IN (...)" without parentheses.
         if (isComputed && (isEnum || (left.Type.Plain() == typeof(bool) && right is not ConstantExpression)))
             return Exactly(node);
         if (first == left && second == right) return Direct(node);
@@ -63,7 +63,7 @@ internal sealed class Comparisons(Func<Expression, Expression> rewrite)
         };
     }
 
-    // The enum or the character within casts that keep its number; else the node itself.
+    // Strips value-preserving casts from an enum or a character. Returns any other node unchanged.
     private static Expression Uncast(Expression node)
     {
         var inner = node;
@@ -119,7 +119,7 @@ internal sealed class Comparisons(Func<Expression, Expression> rewrite)
         (left, right) = (rewrite(left), rewrite(right));
         if (type != typeof(string)) return Compare(kind, left, right);
 
-        // Null is less than every string. EF Core removes the tests of what cannot be null.
+        // Null sorts before every string. EF Core removes these null checks for operands that cannot be null.
         var (less, greater) = kind is LessThan or LessThanOrEqual ? (left, right) : (right, left);
         var none = Expression.Constant(null, type);
         var byNull = kind is LessThan or GreaterThan

@@ -37,7 +37,7 @@ internal static class DotNetFunction
         for (var at = 0; at < values.Length; at++)
             values[at] = Read(arguments[at + 1], operation.Operands[at].Type, ofOperands[at]);
 
-        // SQLite's own arithmetic gives NULL for NaN, too.
+        // Return NULL for NaN, as SQLite's own arithmetic does.
         var result = operation.RunForSql(values);
         if (result is null or double.NaN or float.NaN || (result is Half half && Half.IsNaN(half)))
             return null;

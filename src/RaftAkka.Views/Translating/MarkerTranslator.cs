@@ -64,8 +64,8 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
     private static bool IsNumeric(SqlExpression value) =>
         value.TypeMapping is { StoreType: not "TEXT" } && StoredType(value) == typeof(decimal);
 
-    // In SQLite, a result inherits a collation that any of its operands names. "10" and "9" must not sort as
-    // numbers just because a decimal in a condition has selected them.
+    // In SQLite, a result inherits the explicit collation of any operand. So force BINARY on such text, or
+    // the strings "10" and "9" would sort as numbers just because a decimal condition has selected them.
     private SqlExpression Collated(SqlExpression value)
     {
         var stored = StoredType(value);
@@ -73,7 +73,8 @@ internal sealed class MarkerTranslator(ISqlExpressionFactory sql)
         var collation = isText && Search.Finds(value, HasOwnCollation) ? Binary : Collations.For(stored);
         if (collation is null || value is CollateExpression) return value;
 
-        // Only a bare numeric column turns the text that it is compared with into a number.
+        // Cast a value computed from numeric columns to text. SQLite converts the text that it is compared
+        // with to a number only for a bare numeric column.
         if (value is not (ColumnExpression or SqlParameterExpression or SqlConstantExpression)
             && stored == typeof(decimal) && value.TypeMapping is { } mapping
             && Search.Finds(value, IsNumeric))

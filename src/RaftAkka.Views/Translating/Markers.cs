@@ -4,7 +4,7 @@ namespace RaftAkka.Views.Translating;
 
 /// <summary>
 /// The calls that <see cref="QueryRewriter"/> puts into a query, and <see cref="MarkerTranslator"/> turns
-/// into SQL. Their bodies run if the last <c>Select</c> gives them a value that SQL cannot compute.
+/// into SQL. Their bodies run only if EF Core evaluates the final <c>Select</c> on the client.
 /// </summary>
 internal static class Markers
 {
@@ -30,13 +30,17 @@ internal static class Markers
             : order < 0 == kind is ExpressionType.LessThan or ExpressionType.LessThanOrEqual;
     }
 
-    /// <summary>Takes <paramref name="plain"/> if the stored forms of both values sort correctly.</summary>
+    /// <summary>
+    /// Becomes <paramref name="plain"/> if the stored forms of both values sort correctly, else <c>exact</c>.
+    /// </summary>
     public static T IfSorted<T>(object? left, object? right, T plain, T exact) => exact;
 
     /// <summary>Sorts by the value if its stored form sorts correctly, and else by its rank.</summary>
     public static T SortKey<T>(T value, object? rank) => value;
 
-    /// <summary>Looks for a range of strings, unless the column has a converter.</summary>
+    /// <summary>
+    /// Becomes a range comparison of strings, or <c>exact</c> if the column has a converter.
+    /// </summary>
     public static bool HasPrefix(string text, string prefix, bool exact, bool isOrdinal) => exact;
 
     /// <summary>

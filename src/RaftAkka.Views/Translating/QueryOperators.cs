@@ -3,7 +3,9 @@ using Microsoft.EntityFrameworkCore.Query;
 
 namespace RaftAkka.Views.Translating;
 
-/// <summary>Corrects the operators of LINQ, whose arguments are already rewritten.</summary>
+/// <summary>
+/// Adjusts LINQ operators whose SQL would differ from LINQ to Objects. Their arguments are already rewritten.
+/// </summary>
 internal static class QueryOperators
 {
     public static Expression Correct(MethodCallExpression call)
@@ -55,7 +57,8 @@ internal static class QueryOperators
     private static Expression Computed(Expression operation) =>
         OperationBuilder.Build(operation, one => one)!;
 
-    // Within a join's key or an IN, EF Core lets a comparison be NULL, and leaves out its parentheses.
+    // Hides a computed value in a .NET operation. In a join key or an IN, EF Core would let a comparison
+    // yield NULL, and would omit its parentheses.
     private static Expression Opaque(Expression value) =>
         IsColumn(value) || value is MethodCallExpression { Method.Name: nameof(Markers.WallClock) }
             ? value
@@ -83,7 +86,8 @@ internal static class QueryOperators
         ? box.Update(box.Operand.Type.Plain().IsEnum ? Number(box.Operand) : Opaque(box.Operand))
         : key;
 
-    // EF Core would let a null that is given as a key match the nulls of the other side.
+    // Constants and parameters do not count, because EF Core would let a null key of that kind match the
+    // NULLs of the other side.
     private static bool IsColumn(Expression value) =>
         value is UnaryExpression { NodeType: ExpressionType.Convert } cast
             ? IsColumn(cast.Operand)
@@ -98,7 +102,7 @@ internal static class QueryOperators
         return Call("Select", [item.Type, selector.ReturnType], source, selector);
     }
 
-    // SQLite would join the stored forms of a group's values.
+    // Calls ToString in .NET on each value of a group, because SQLite would concatenate their stored forms.
     private static MethodCallExpression JoiningStrings(MethodCallExpression call)
     {
         if (call.Method.GetGenericArguments() is not [var element] || !element.IsScalar()

@@ -33,7 +33,8 @@ internal sealed class QueryRewriter : ExpressionVisitor
     {
         (ExpressionType.Coalesce, _) => node.Update(Branch(node.Left), node.Conversion, Branch(node.Right)),
 
-        // EF Core would drop the constant, look at the comparison again, and refuse that of two instants.
+        // Drop the constant here. Otherwise EF Core would drop it, revisit the comparison, and reject it if
+        // it compares DateTimeOffset values.
         (ExpressionType.OrElse, ConstantExpression { Value: false })
             or (ExpressionType.AndAlso, ConstantExpression { Value: true }) => Visit(node.Right),
         _ => base.VisitBinary(node),

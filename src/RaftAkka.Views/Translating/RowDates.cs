@@ -15,9 +15,9 @@ internal static class RowDates
         Markers.Call(nameof(Markers.WallClock), time.Type, time);
 
     /// <summary>
-    /// Marks the dates that an operator selects, or looks up among given values. EF Core then writes each
-    /// value that is compared with such a date in the same form. A column keeps its own form, because it may
-    /// have a converter.
+    /// Marks the row dates that an operator selects, or looks up in a collection passed to the query. EF Core
+    /// then writes each value that is compared with such a date as wall-clock time too. A column keeps its
+    /// own mapping, because it may have a converter.
     /// </summary>
     public static MethodCallExpression Mark(MethodCallExpression call) =>
         call.Method.DeclaringType != typeof(Queryable) ? call : (call.Method.Name, call.Arguments) switch
@@ -30,8 +30,8 @@ internal static class RowDates
             _ => call,
         };
 
-    // EF Core has already evaluated everything except row values and clock reads, and the clock's members are
-    // static.
+    // EF Core has already evaluated everything except row values and clock reads. The clock's members are
+    // static, so a chain of members that does not end in null belongs to a row.
     private static bool IsOfRow(Expression? node, bool isDate = false) => node switch
     {
         null => false,

@@ -17,7 +17,8 @@ internal static class Scalars
 
     private static readonly Type[] Libraries = [typeof(Math), typeof(MathF), typeof(Convert)];
 
-    // SQL would turn their local times into UTC. EF Core runs them in the last Select, or refuses them.
+    // These members are left to EF Core, which runs them in the final Select or rejects them. In SQL, their
+    // local results would be converted to UTC.
     private static readonly string[] OfLocalTimes =
         [nameof(DateTime.ToLocalTime), nameof(DateTime.SpecifyKind), nameof(DateTimeOffset.LocalDateTime)];
 

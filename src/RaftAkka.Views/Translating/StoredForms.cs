@@ -9,8 +9,8 @@ using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 namespace RaftAkka.Views.Translating;
 
 /// <summary>
-/// Maps the types whose values EF Core writes differently in a column, in a literal and in JSON, where they
-/// would never be equal. It also makes each <see cref="DateTime"/> UTC, whether stored or computed.
+/// Gives one stored form to the types that EF Core writes differently in a column, in a literal and in JSON,
+/// so that equal values compare as equal. It also makes each <see cref="DateTime"/> UTC, stored or computed.
 /// </summary>
 internal sealed class StoredForms : IRelationalTypeMappingSourcePlugin
 {
@@ -22,7 +22,9 @@ internal sealed class StoredForms : IRelationalTypeMappingSourcePlugin
     public static readonly RelationalTypeMapping WallClock =
         Time(new(time => DateTime.SpecifyKind(time, DateTimeKind.Utc), stored => AsUtc(stored)));
 
-    /// <summary>Marks a column with the collation NOCASE. A mapping follows it through subqueries.</summary>
+    /// <summary>
+    /// Marks a NOCASE column. It is a type mapping, because those propagate through subqueries.
+    /// </summary>
     public static readonly RelationalTypeMapping NoCase = new StringTypeMapping("TEXT", DbType.String);
 
     private static readonly Dictionary<Type, RelationalTypeMapping> Mappings = new RelationalTypeMapping[]
