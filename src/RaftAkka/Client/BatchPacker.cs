@@ -29,7 +29,9 @@ internal sealed class BatchPacker(OpenCalls calls)
     }
 
     /// <summary>Moves waiting calls into an empty batch.</summary>
-    /// <returns>Whether there is anything to send: perhaps every call has ended, or the session has no room.</returns>
+    /// <returns>
+    /// False if the batch stays empty, for example if all calls have ended or the session is full.
+    /// </returns>
     public bool TryFill(OutgoingBatch batch, Connection to, WaitingCalls waiting)
     {
         var session = batch.Session;

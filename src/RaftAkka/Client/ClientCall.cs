@@ -31,8 +31,8 @@ public sealed class ClientCall : IFacadeRequest
     /// <param name="body">The command or query, as the state machine gets it.</param>
     /// <param name="timeout">How long the caller waits.</param>
     /// <param name="completesInBatch">
-    /// Whether its task completes on another thread, with others; otherwise at once, and its
-    /// continuation takes a work item of its own.
+    /// If true, the task completes on another thread, together with the tasks of other calls. If false, it
+    /// completes immediately, and its continuation is queued as a separate work item.
     /// </param>
     /// <param name="outcome">The caller's task, if that is not <see cref="Outcome"/>.</param>
     internal ClientCall(
@@ -77,10 +77,14 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>Null if the command needs no check of its class.</summary>
     internal CommandClass? Class { get; init; }
 
-    /// <summary>Whether the call is open, but its <see cref="ISendPermit"/> allows no try now.</summary>
+    /// <summary>
+    /// Whether the call is open, but its <see cref="ISendPermit"/> currently forbids sending it.
+    /// </summary>
     internal bool AwaitsPermit => IsOpen && Queueing?.Permit?.Obstacle is not null;
 
-    /// <summary>Whether the command has room of its own: <see cref="IUrgentClient"/>.</summary>
+    /// <summary>
+    /// Whether the command may use the client's reserved capacity; see <see cref="IUrgentClient"/>.
+    /// </summary>
     internal bool IsUrgent { get; init; }
 
     /// <summary>Whether the body is a <see cref="RequestBuffer"/>'s, which the call returns to the pool.</summary>
@@ -136,7 +140,8 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>Completes the task of a call whose outcome is decided, and may run the caller's continuation.</summary>
     internal void Deliver(ReadOnlyMemory<byte> result)
     {
-        // Only here has the actor certainly closed the call. After a failure, the garbage collector gets the body.
+        // Return the buffer only on success, when the actor has certainly closed the call. After a failure,
+        // the buffer is left to the garbage collector.
         if (IsBodyRented) RequestBuffer.Return(Body);
         _outcome.SetResult(IsBodyRented ? default : Body, result);
     }
@@ -194,7 +199,7 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>Whether the caller has canceled the call, so that it must not be sent again.</summary>
     internal bool IsCanceled => Volatile.Read(ref _stage) == Canceled;
 
-    /// <summary>Call when every try has certainly failed. The call then counts as not sent.</summary>
+    /// <summary>Marks the call as not sent. Use it once every attempt has definitely failed.</summary>
     internal void TakeBack() => Interlocked.CompareExchange(ref _stage, NotSent, Sent);
 
     /// <summary>Ends a canceled call. From then on, the caller may change the bytes.</summary>

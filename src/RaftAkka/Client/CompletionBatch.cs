@@ -1,6 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
-// A caller's continuation is user code, and must not run inside the actor: here it moves to other threads.
+// This class may use real threads: a caller's continuation is user code, and must not run inside the actor.
 #pragma warning disable RS0030
 
 namespace RaftAkka.Client;
@@ -11,9 +11,9 @@ namespace RaftAkka.Client;
 /// </summary>
 /// <remarks>
 /// A continuation may be slow, or block until another call has its result. So a <see cref="BatchWatchdog"/>
-/// watches the batch. Once it is overdue, new calls no longer wait, and threads of the pool complete the
-/// remaining ones. Each of them queues the batch again before it starts, because its continuation may
-/// block, too.
+/// watches the batch. Once the batch is overdue, new calls go to the actor without waiting, and pool threads
+/// complete the remaining tasks. Each such thread queues the batch again before it starts, because its
+/// continuation may block too.
 /// </remarks>
 /// <param name="resultsMax">The most results in the batch.</param>
 internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, BatchWatchdog.IWatched
@@ -40,7 +40,9 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
         if (_count > 0 && !(runsNoUserCode && SocketThreads.TryFollow(this))) StandbyThreads.Shared.Run(this);
     }
 
-    /// <summary>The same for callers that need the pool anyway. It saves waking another thread.</summary>
+    /// <summary>
+    /// Completes the calls on the pool. This saves waking another thread if the callers need the pool anyway.
+    /// </summary>
     public void DispatchToPool()
     {
         if (_count > 0) PoolWork.Shared.Run(this);
@@ -56,8 +58,8 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     {
         if (_current is { _count: > 1 } batch && batch.TryDefer(actor)) return;
 
-        // The caller of a single call waits for each thread that is woken, so its next call leaves from here.
-        // This happens once, so that a burst of calls still forms batches.
+        // After a single result, run the actor on this thread, because waking another thread would add to the
+        // next call's latency. Do so only once, so that a burst of calls still forms batches.
         if (_current is { _count: 1, _emptyContext: { } empty } && SynchronizationContext.Current is null
             && TaskScheduler.Current == TaskScheduler.Default && runsNoUserCode())
         {
@@ -71,8 +73,8 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     }
 
     /// <summary>
-    /// The same for callers that are work items of the pool. The requests of those that are queued now reach
-    /// the actor together.
+    /// Notifies the actor after the work that is already queued on the pool, so that requests from those work
+    /// items reach the actor together. For callers that run on the pool.
     /// </summary>
     public static void NotifyAfterQueuedWork(IActorRef actor) =>
         PoolWork.Shared.Run(() => Tell(actor, static queue => queue.Drain()));

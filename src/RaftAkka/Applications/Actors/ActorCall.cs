@@ -16,7 +16,7 @@ namespace RaftAkka.Actors;
 internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arrival, CommandOrder order)
     : IRaftClient, IHasTypeWarnings, IChecksCommandClass
 {
-    // Only for a client of the application's own, whose default is unknown.
+    // Used only with an application's own IRaftClient implementation, whose default timeout is unknown.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
     private TimeSpan _timeLeft;
@@ -108,5 +108,5 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
         $"The {Message.GetType().Name} {outcome}. {cause.Message}";
 }
 
-/// <summary>An exception of a typed client: the state machine refused, and changed nothing.</summary>
+/// <summary>Marks a typed client's exception that means the state machine rejected the command.</summary>
 internal interface IRefusal;

@@ -1,8 +1,8 @@
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Exempts code from the check for determinism at the start, because its effect never ends up in a state or a
-/// row. Examples are a time that decides whether to log a line, and a field that is only a cache.
+/// Exempts code from the determinism check at startup. Use it for code that never affects a state or a view's
+/// row, such as a clock read that decides whether to log a line, or a field that is only a cache.
 /// </summary>
 /// <remarks>
 /// Without it, the start fails if the <c>Apply</c> of an aggregate or a state machine, or the handler of a

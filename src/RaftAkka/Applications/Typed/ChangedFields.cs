@@ -4,8 +4,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Finds the fields that the handlers of a class change in their own object. That data is in no state and no
-/// row, so it is lost whenever a new object of the class is created.
+/// Finds the instance fields that the handlers of a class modify. That data is not part of any state or row,
+/// so it is lost whenever a new object of the class is created.
 /// </summary>
 internal static class ChangedFields
 {

@@ -9,7 +9,9 @@ internal static class CommandTypeCheck
 {
     private static readonly ConditionalWeakTable<Type, CommandClass> Classes = [];
 
-    /// <summary>Like a stored name, it has the classes around the type, but no namespace.</summary>
+    /// <summary>
+    /// A type's name, which like a stored name includes enclosing classes but no namespace.
+    /// </summary>
     public static string NameOf(Type type)
     {
         if (Nullable.GetUnderlyingType(type) is { } value) return NameOf(value);

@@ -9,8 +9,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Encodes typed commands, results, queries, answers and states as JSON. A value comes back exactly, or is
-/// refused with a <see cref="NotSupportedException"/> that names the member.
+/// Encodes typed commands, results, queries, answers and states as JSON. A value either round-trips exactly,
+/// or is rejected with a <see cref="NotSupportedException"/> that names the member.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -19,16 +19,17 @@ namespace RaftAkka.Typed;
 /// <see cref="JsonIgnoreAttribute"/> are not part of the value.
 /// </para>
 /// <para>
-/// A type stands for the subtypes in its assembly, by their names. <see cref="JsonDerivedTypeAttribute"/>
-/// keeps the name of a subtype when it is renamed.
+/// A value may be any subtype from its declared type's assembly, and is stored with the subtype's name. Use
+/// <see cref="JsonDerivedTypeAttribute"/> to keep the stored name when you rename a subtype.
 /// </para>
 /// <para>
-/// When a new version of the application changes a type, a stored value reaches its field, or the read is
-/// refused. In commands, queries and states, unknown types are errors, and so are unknown members unless they
+/// When a new version of the application changes a type, each stored value is either read into its field, or
+/// the read fails. In commands, queries and states, unknown types are errors, and so are unknown members
+/// unless they
 /// have their default value. In results and answers, unknown members are ignored, unless all are unknown.
-/// If a skipped member meets a new one with another default, the type has to say whether that is a rename.
-/// Until then the value is refused; a command's result, or data of release 0.4.0 or older, is read with a
-/// warning.
+/// If a read skips a stored member and the type has a new member with another default, the type has to
+/// declare whether the member was renamed. Until it does, the read fails. A command's result, or data of
+/// release 0.4.0 or older, is read with a warning instead.
 /// </para>
 /// </remarks>
 public sealed class JsonStateMachineCodec : IStateMachineCodec
@@ -105,7 +106,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         value, type, ValueRole.Reply, strictness,
         bothMax: strictness == Strictness.Lenient ? ResultBytesMax : 0).ToArray();
 
-    /// <summary>Encodes what Akka serializes. It decodes only what no proof shows to come back.</summary>
+    /// <summary>Encodes a value for Akka, and decodes it as a check unless it provably round-trips.</summary>
     internal ReadOnlySequence<byte> EncodeMessage(object? value, Type type)
     {
         using var sequences = new LazySequences();

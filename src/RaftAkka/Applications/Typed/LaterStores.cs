@@ -10,7 +10,8 @@ namespace RaftAkka.Typed;
 /// </summary>
 /// <param name="body">The method's instructions.</param>
 /// <param name="start">
-/// The instruction that creates the object. Any other instruction means the constructor's own object.
+/// The <c>newobj</c> instruction that creates the object. With any other instruction, the object is the
+/// constructor's <c>this</c>.
 /// </param>
 internal sealed class LaterStores(List<Instruction> body, Instruction start)
 {
@@ -46,7 +47,8 @@ internal sealed class LaterStores(List<Instruction> body, Instruction start)
         var (pops, top, variable) = (step.Pops, stack & 1, VariableOf(step));
         if (pops > 0 && ((stack >> (pops - 1)) & 1) == 1 && Sets(step, field)) return [];
 
-        // An await that suspends the method continues like one that does not.
+        // Do not follow the path on which an await suspends: the method resumes where the other path
+        // continues.
         if (step.Called?.Name is "AwaitOnCompleted" or "AwaitUnsafeOnCompleted") return [];
 
         stack >>= pops;

@@ -7,8 +7,9 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// The types that an application with typed values leaves to Akka's JSON without having chosen that: those of
-/// a library, or of an assembly that the call lacks. Their values must still come back exactly. Thread-safe.
+/// The types that fall back to Akka's JSON serializer by accident in an application that uses typed values:
+/// those of a library, or of an assembly that <c>WithTypedValues</c> does not list. Their values must still
+/// round-trip exactly. Thread-safe.
 /// </summary>
 internal sealed class LeftoverTypes(TypedValueBinding binding, TypedValueSerializer typed)
 {

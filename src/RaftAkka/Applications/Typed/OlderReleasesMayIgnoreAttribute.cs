@@ -3,8 +3,8 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Marks a new member of an event or a message that older releases may ignore, whatever its value is. Filling
-/// the member then prevents no rollback, and needs no second deploy.
+/// Marks a new member of an event or a message that older releases may ignore, whatever its value is. You can
+/// then set the member in the release that adds it, and still roll that release back.
 /// </summary>
 /// <remarks>
 /// Use it only if the earlier release works correctly without the value, as with a note or a sales channel.

@@ -10,8 +10,9 @@ namespace RaftAkka.Typed;
 internal readonly record struct CodeUse(MethodBase User, MemberInfo Used, bool IsStore);
 
 /// <summary>
-/// Follows the calls of a class whose code a replay runs again. A finding fails the start, so the search is
-/// conservative: it stays within the application's assemblies, enters no logger, and guesses no
+/// Walks the call graph of a class whose code runs again in a replay. A finding fails the startup, so the
+/// walk avoids false positives: it stays within the application's assemblies, skips loggers, and does not
+/// guess the
 /// implementation of an interface.
 /// </summary>
 /// <param name="owner">The aggregate, the state machine or the view's handler.</param>
@@ -26,14 +27,16 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
     /// <summary>The owner and its bases, without those of RaftAkka and .NET.</summary>
     public List<Type> Classes { get; } = [.. ClassesOf(owner)];
 
-    /// <summary>Whether a member, its property or a class around it has the attribute.</summary>
+    /// <summary>Whether a member, its property or its class has <c>[AllowNonDeterministic]</c>.</summary>
     public static bool IsExempt(MemberInfo member) =>
         member.IsDefined(typeof(AllowNonDeterministicAttribute), inherit: false)
         || (member.DeclaringType is { } type && (member is not Type || member.Name[0] == '<')
             && (IsExempt(type) || type.GetProperties(Types.Own | Types.Statics).Any(property =>
                 IsPartOf(property, member) && property.IsDefined(typeof(AllowNonDeterministicAttribute)))));
 
-    /// <summary>The compiler moves the code of an async method or an iterator into a class.</summary>
+    /// <summary>
+    /// The method with the actual code: <c>MoveNext</c> for an async method or an iterator.
+    /// </summary>
     public static MethodBase? BodyOf(MethodBase method) =>
         method.GetCustomAttribute<StateMachineAttribute>() is { } moved
             ? moved.StateMachineType.GetMethod(nameof(IAsyncStateMachine.MoveNext), Types.Own)
@@ -112,7 +115,7 @@ internal sealed class ReplayedCode(Type owner, IEnumerable<Assembly> application
     private IEnumerable<MethodBase> CalledBy(MethodBase caller) =>
         Checked(UsesOf(caller).Select(use => use.Used).OfType<MethodInfo>(), caller);
 
-    // A generic method is read as it is declared, because it may call itself with ever new type arguments.
+    // Uses a generic method's definition, because the method may call itself with ever new type arguments.
     private IEnumerable<MethodBase> Checked(IEnumerable<MethodBase> methods, MethodBase? caller) =>
         from called in methods
         where called.DeclaringType is { IsArray: false }

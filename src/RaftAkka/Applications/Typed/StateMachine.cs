@@ -36,7 +36,7 @@ public abstract class StateMachine<TState, TCommand, TResult>
     IHashesResults
     where TState : notnull
 {
-    // The simulator creates thousands of machines. The value is the mistake of a class, or null.
+    // Caches each class's determinism error, or null, because the simulator creates thousands of machines.
     private static readonly ConcurrentDictionary<Type, string?> ReadClasses = new();
 
     private readonly Shape _shape;
@@ -80,7 +80,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
     /// </remarks>
     public TState State { get; protected set; }
 
-    // The bytes of the application's own codec may not be canonical, so they are only compared and reported.
+    // Null with an application's own codec. Its bytes may not be canonical, so a difference between servers
+    // is only reported.
     string? IStateDigest.DigestFormat => field ??= _shape.Catalog.IsForeign ? null : ValueHash.FormatOf(_shape);
 
     TypeWarnings IHasTypeWarnings.TypeWarnings => _warnings;
@@ -100,8 +101,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
 
     /// <summary>
     /// Called after a restore or a forced recovery, before any new command. Clients may remember numbers,
-    /// such as ids, that the state has lost and must not give out again. The rules of <see cref="Apply"/>
-    /// hold, and a crash can cause a second call. By default, it does nothing.
+    /// such as ids, that the state has lost and must not issue again. The rules of <see cref="Apply"/> also
+    /// hold here, and a crash can cause a second call. By default, it does nothing.
     /// </summary>
     /// <param name="context">The new leader's time, and the place in the log.</param>
     protected virtual void OnLoss(CommandContext context)
@@ -134,7 +135,8 @@ public abstract class StateMachine<TState, TCommand, TResult>
         }
         catch (Exception e)
         {
-            // The command is applied, and an exception would stop every server. The client learns it.
+            // The command is already applied, and throwing would stop every server, so send the error to the
+            // client.
             return Envelope.WrapLost(UserFailure.Describe(e));
         }
     }

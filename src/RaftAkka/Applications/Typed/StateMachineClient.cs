@@ -100,8 +100,8 @@ public class StateMachineClient<TCommand, TResult>
         }
     }
 
-    // The servers refuse a name that they do not know, so the name of the base does not matter. The bytes of
-    // another codec may have names of their own.
+    // Whether the command's bytes lack its class name, so that the client must check the class itself. A
+    // subtype's bytes include its name, which the servers check. Another codec may write names of its own.
     private bool LacksName(Type command) => _codec is JsonStateMachineCodec
         && (command == typeof(TCommand) || !(command.IsSubclassOf(typeof(TCommand)) || IsOwnInterface));
 

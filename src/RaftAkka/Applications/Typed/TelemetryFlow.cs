@@ -9,8 +9,9 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Follows a value through one method and the helpers that it is passed to, to learn whether only logs,
-/// metrics and traces get it. It escapes if it is returned, is stored in an object, or decides a branch.
+/// Follows a value through one method and the helpers that it is passed to, to learn whether it only reaches
+/// logs, metrics and traces. The value escapes if it is returned, is stored in an object, or decides a
+/// branch.
 /// </summary>
 /// <param name="body">The method's instructions.</param>
 /// <param name="read">Returns the instructions of a helper.</param>

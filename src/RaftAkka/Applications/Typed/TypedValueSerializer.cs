@@ -11,10 +11,13 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Typed values as a serializer of Akka. The manifest is the name that <see cref="ValueNames"/> gives the
-/// type, and the bytes are those of <see cref="JsonStateMachineCodec"/>.
+/// The Akka serializer for typed values. The manifest is the name that <see cref="ValueNames"/> gives the
+/// type, and <see cref="JsonStateMachineCodec"/> produces the bytes.
 /// </summary>
-/// <remarks>Akka.Remote drops a message at a SerializationException, but a connection at any other.</remarks>
+/// <remarks>
+/// It wraps errors in SerializationException, for which Akka.Remote drops only the message. For any other
+/// exception, Akka.Remote drops the connection.
+/// </remarks>
 internal sealed class TypedValueSerializer : SerializerWithStringManifest
 {
     public const int Id = 4713;
@@ -45,7 +48,7 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
 
     public ValueNames Names { get; }
 
-    // The system has no log yet when Akka creates its serializers.
+    // Created lazily, because the actor system has no log yet when Akka creates its serializers.
     private TypeWarnings Warnings => field ??= new TypeWarnings().LogTo(system.Log, system.Name);
 
     /// <summary>The serializer of a system; null if the application has not asked for it.</summary>
@@ -86,7 +89,9 @@ internal sealed class TypedValueSerializer : SerializerWithStringManifest
     public object ReadAnswer(byte[] bytes, string manifest) =>
         Read(bytes, manifest, new ReadGoal(ValueRole.Message) { SkipsUnknownMembers = true });
 
-    /// <summary>Reads a value as a type that an event mender names, which needs no stored name.</summary>
+    /// <summary>
+    /// Reads a value as the type that an event mender asks for, which needs no stored name.
+    /// </summary>
     public object ReadAs(Type type, byte[] bytes, string manifest) =>
         Read(type, bytes, manifest, new ReadGoal(ValueRole.Message));
 

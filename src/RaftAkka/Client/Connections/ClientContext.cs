@@ -47,7 +47,7 @@ internal sealed class ClientContext(
 
     public ClusterMap Map { get; } = new(settings.Seeds);
 
-    /// <summary>The number of the latest request. Every try of a request has a number of its own.</summary>
+    /// <summary>The number of the latest request. Each retry of a request gets a new number.</summary>
     public long LastRequest { get; private set; }
 
     public long NextRequest() => ++LastRequest;

@@ -61,19 +61,21 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     public int AnswerBytes => _splitsAnswers && !IsBusy ? Math.Max(BatchBytes, SplitAnswerBytes) : BatchBytes;
 
     /// <summary>
-    /// The maximum number of unanswered batches of one kind. One request of the server's limit is reserved for a
-    /// registration; commands and queries get half of the rest each.
+    /// The maximum number of unanswered batches of one kind. One request of the server's limit is reserved
+    /// for registering a session; commands and queries get half of the rest each.
     /// </summary>
     public int BatchesInFlightMax { get; } =
         Math.Clamp((connected.BatchesInFlightMax - 1) / 2, 1, context.Settings.BatchesInFlightMax);
 
     /// <summary>
-    /// The number of the client's latest read when the server was last asked, or joined the readers. Of two idle
-    /// servers, the one with the lower number is next.
+    /// The client's read counter when this server last got a read, or was added to the readers. Of two idle
+    /// servers, the one with the lower number gets the next read.
     /// </summary>
     public long LastRead { get; set; }
 
-    /// <summary>Until when other servers get the polls, because this one has refused one.</summary>
+    /// <summary>
+    /// Long polls go to other servers until this time, because this server has rejected one.
+    /// </summary>
     public TimeSpan AvoidedUntil { get; set; }
 
     /// <summary>When the next keep-alive renews the client's session.</summary>
@@ -82,7 +84,9 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     /// <summary>The time at which the server counts as silent without an answer to a keep-alive; null if none is unanswered.</summary>
     public TimeSpan? KeepAliveDeadline => _keepAliveSent + context.Settings.ServerTimeout;
 
-    /// <summary>Whether requests or answers wait behind bytes that keep moving. Nothing times out meanwhile.</summary>
+    /// <summary>
+    /// Whether the link is congested but still transferring bytes. Nothing times out while that is the case.
+    /// </summary>
     public bool IsBusy =>
         context.BusyLinks.Contains(session.Path.Address) && !(context.Now - _keepAliveSent >= LinkProgress.BusyMax);
 
@@ -118,8 +122,8 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     }
 
     /// <summary>
-    /// Whether to ask with a keep-alive if the server still works on a request. The answer has three quarters of
-    /// the server timeout to arrive. On a busy link, one question is enough.
+    /// Whether to send a keep-alive to ask if the server is still working on a request. The reply has three
+    /// quarters of the server timeout to arrive. On a busy link, an unanswered keep-alive is not repeated.
     /// </summary>
     /// <param name="waitingSince">When the oldest unanswered request was sent or confirmed; null if there is none.</param>
     public bool ShouldAskAbout(TimeSpan? waitingSince)
@@ -139,8 +143,9 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
         session.Path.Address == remote || context.Map.AddressOf(Server) == $"{remote.Host}:{remote.Port}";
 
     /// <summary>
-    /// Whether the answer certainly came from this address. The members' addresses may be outdated after a server has moved,
-    /// so the answer's sender must match, too. Clients at a server's address for clients do not know the members' addresses.
+    /// Whether the server's answer certainly came from this address. The member list may be outdated after a
+    /// server has moved, so the answer's sender must match too. A client that connects to a server's address
+    /// for clients has no member addresses, and relies on the sender alone.
     /// </summary>
     public bool AnsweredFrom(string address) =>
         (context.Map.AddressOf(Server) ?? SenderAddress) == address && MayBeAt(address);
