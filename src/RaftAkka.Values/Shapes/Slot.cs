@@ -53,7 +53,7 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     public bool IsChecked { get; init; }
 
     /// <summary>
-    /// Whether the property is computed, and its value in data from release 70fefb1 cannot be used for a
+    /// Whether the property is computed, and its value in data from release 0.1.1 cannot be used for a
     /// comparison.
     /// </summary>
     public bool MayDiffer { get; init; }

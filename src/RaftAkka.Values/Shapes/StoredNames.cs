@@ -82,7 +82,7 @@ internal static class StoredNames
         var isChecked = isPure && MethodBodies.Reaches(getter, used => used is FieldInfo);
         var showsHidden = read.Any(one => one.Json is null);
 
-        // Release 70fefb1 did not mark computed properties in plain JSON, so only some can be compared.
+        // Release 0.1.1 did not mark computed properties in plain JSON, so only some can be compared.
         var isTelling = isChecked && (showsHidden
             || (Scalar.Of(Nullable.GetUnderlyingType(type) ?? type) is not null
                 && !MethodBodies.MayVary(getter)
