@@ -28,8 +28,8 @@ internal static class ReplayCheck
         if (mistake is not null) throw new InvalidOperationException(mistake);
     }
 
-    // A handler is a method that the constructors turn into a function of a state, an input and perhaps a
-    // context. The IL loads that method right before it creates the delegate.
+    // Finds the handlers: the methods that the constructors convert to a Func of a state, an input and
+    // perhaps a context. The IL loads such a method right before it creates the delegate.
     private static IEnumerable<MethodBase> HandlersOf(ReplayedCode code) =>
         from method in code.UsesFrom(code.Classes.SelectMany(one => one.GetConstructors(Types.Own)))
             .Select(use => use.User).Distinct()

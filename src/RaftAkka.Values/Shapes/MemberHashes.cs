@@ -9,7 +9,7 @@ namespace RaftAkka.Typed.Shapes;
 /// </summary>
 internal static class MemberHashes
 {
-    // A tree has a path for each of its nodes.
+    // Limits the number of keys, because each node of a tree has its own path.
     private const int DepthMax = 8;
 
     /// <summary>Adds the members to a list. All items of a collection have the same keys.</summary>
@@ -37,7 +37,7 @@ internal static class MemberHashes
             var subtype = Text(shape == declared ? "" : declared.NameOf(shape) ?? "");
             members.Add((key, subtype));
 
-            // Listing a view such as ids.Where(State.Remove) could change the state.
+            // Do not enumerate a lazy view such as ids.Where(State.Remove), which could change the state.
             if (depth == DepthMax || (mayBeInCycle && shape.IsRecursive) || shape.IsView(present)) return;
 
             (path, mayBeInCycle) = (Mix(key, subtype), mayBeInCycle || shape.IsRecursive);

@@ -13,17 +13,19 @@ internal interface IHashesResults
 }
 
 /// <summary>
-/// The hashes of the results that no logged digest has yet. They can check a replay when the states cannot be
-/// compared. The machine's thread adds and removes them, and the server's thread reads them.
+/// The hashes of the command results that are not yet in a logged digest. They let a server check a replay
+/// when the states cannot be compared. The machine's thread adds and removes them, and the server's thread
+/// reads them.
 /// </summary>
 /// <remarks>
-/// Successive commands with the same tenth of a second in the log form a range, so all servers find the same
-/// ranges, and no snapshot has to store anything. Two hashes are only compared if they have the same range
-/// and member. That leaves out a range that a snapshot divides, and a member that one release lacks.
+/// Results are hashed per range: successive commands whose log times fall in the same tenth of a second. So
+/// all servers find the same ranges, and no snapshot has to store anything. Two hashes are compared only if
+/// they cover the same range and the same member of the result. That excludes a range that a snapshot splits,
+/// and a member that one release lacks.
 /// </remarks>
 internal sealed class ResultHashes
 {
-    // They take 48 KiB in the log. Beyond that, the oldest ones are dropped.
+    // This many hashes take 48 KiB in the log. Beyond that, the oldest ones are dropped.
     private const int HashesMax = 3072;
     private const long RangeTicks = TimeSpan.TicksPerSecond / 10;
 
@@ -36,7 +38,7 @@ internal sealed class ResultHashes
     private readonly Dictionary<uint, uint> _open = [];
     private (LogIndex First, LogIndex Last, long Time) _range;
 
-    // The end of the last range that has differed from a digest.
+    // The last index of the latest range whose hash differed from that in a logged digest.
     private LogIndex _changed;
 
     private IEnumerable<ResultHash> Open =>
@@ -57,7 +59,10 @@ internal sealed class ResultHashes
         AddMembers(command.Index, command.Time, command.Sequence);
     }
 
-    /// <summary>Adds results in bytes, whose order is ignored because it may be that of a set.</summary>
+    /// <summary>
+    /// Adds serialized results. The order of their bytes is ignored, because it may come from an unordered
+    /// set.
+    /// </summary>
     public void Add(LogEntry entry, CommandResult[] results)
     {
         foreach (var result in results)
@@ -97,7 +102,10 @@ internal sealed class ResultHashes
         lock (_lock) return [.. _closed.Concat(Open).Where(hash => hash.Last <= applied).TakeLast(HashesMax)];
     }
 
-    /// <summary>Whether a result after an entry differs from this digest, or from an earlier one.</summary>
+    /// <summary>
+    /// Whether the result of a command after the given index differs from its hash in this digest or in an
+    /// earlier one.
+    /// </summary>
     public bool Contradict(LoggedDigest digest, LogIndex after)
     {
         lock (_lock) return LogIndex.Max(_changed, LastChangedIn(digest)) > after;

@@ -5,7 +5,7 @@ using RaftAkka.Server.StateMachine;
 
 namespace RaftAkka.Server.Handlers;
 
-/// <summary>Takes the reports of the state machine.</summary>
+/// <summary>Handles the messages from the state machine.</summary>
 internal sealed class MachineHandler(RoleContext context) : IMessageHandler
 {
     private Applier Applier => context.Applier;
@@ -17,7 +17,8 @@ internal sealed class MachineHandler(RoleContext context) : IMessageHandler
             case Applied applied:
                 context.Snapshots.OnApplied(bytes: Applier.OnApplied(applied), applied.WantsSnapshot);
 
-                // From an earlier snapshot, a restarted server would answer stale reads without passwords.
+                // Take a snapshot soon: a server that restarts from an earlier one would answer stale reads
+                // without requiring a login.
                 if (applied.TurnsLoginOn) context.Snapshots.TakeSoon();
                 context.Kinds.OnApplied(applied.Through, context.Snapshots.Newest);
                 Applier.Dispatch();

@@ -12,9 +12,10 @@ using RaftAkka.Server.State;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// Gets a server a place in the cluster: a new one, or one whose log is damaged, rolled back or lost. It asks
-/// the leader to put a new id with a new disk at its address, and changes none of its data until that is
-/// committed. After a crash or a change of leader it asks again, with the same <see cref="DiskReservation"/>.
+/// Gets a server admitted to the cluster: a new server, or one whose log is damaged, rolled back or lost. It
+/// asks the leader to add a member with a new id and a new disk id at this server's address, and changes no
+/// local data until that is committed. After a crash or a change of leader it asks again, with the same
+/// <see cref="DiskReservation"/>.
 /// </summary>
 internal sealed class Applicant
 {
@@ -52,7 +53,7 @@ internal sealed class Applicant
     /// <summary>The step as of the last tick. Any thread may read it.</summary>
     public HealingStep LastStep { get; private set; }
 
-    /// <summary>The present step, for the operator; null if the server neither joins nor rejoins.</summary>
+    /// <summary>The current step, for the operator; null if the server neither joins nor rejoins.</summary>
     public string? Problem
     {
         get
@@ -74,7 +75,7 @@ internal sealed class Applicant
         : _server.State.Log.Last.Index == LogIndex.Zero || HasLogOfPredecessor ? OwnData.Empty
         : OwnData.Intact;
 
-    // An empty server has taken entries that the leader meant for its former disk.
+    // Whether this server started empty, and then accepted entries that the leader meant for its former disk.
     private bool HasLogOfPredecessor => _identity.DiskOf(_server.Id) is var known
         && known != DiskId.Unknown && known != DiskId.RolledBack && known != _server.State.Disk;
 
@@ -88,7 +89,8 @@ internal sealed class Applicant
     }
 
     /// <summary>
-    /// Call when another server refuses this one's id or disk. The leader's answer decides.
+    /// Call when another server refuses this server's id or disk id. The leader's reply then decides whether
+    /// to rejoin.
     /// </summary>
     public void OnRefused()
     {
@@ -107,7 +109,7 @@ internal sealed class Applicant
             _oldData = null;
         }
 
-        // The servers of a list usually bootstrap their cluster at once.
+        // Do not search right away: servers with a configured member list usually bootstrap at once.
         var awaitsFounders = !Discovers && Damage is null && !_wasRefused && _oldData is null
             && Starter.Log != OwnLog.Restored
             && _server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax;
@@ -142,7 +144,8 @@ internal sealed class Applicant
         _kinds.ThrowIfRefusedBy(answer.Header);
         Starter.Founding.OnAnswer(answer);
 
-        // The only server with a new cluster's first entry needs this one's vote.
+        // Learn the members from non-leaders, too: the only server that has a new cluster's first entry needs
+        // this server's vote.
         _survey.Learn(answer, isMember: Decide(answer) == JoinDecision.IsMember);
         if (answer.Standing != Standing.Leads) return;
 
@@ -177,7 +180,8 @@ internal sealed class Applicant
     private static Member? SeatIn(JoinAnswer answer) =>
         answer.Seat is { } id ? answer.Members.Find(id) : null;
 
-    // A repair ends with the deletion of the old data, which another cluster cannot replace.
+    // Never repair from another cluster: a repair ends by deleting the old data, which that cluster cannot
+    // replace.
     private bool IsOfOtherCluster(JoinAnswer answer) => (Damage is not null || _oldData is not null)
         && answer.Header.Founding.Contradicts(_server.Parts.Start.FoundingOfData);
 
@@ -228,7 +232,7 @@ internal sealed class Applicant
             return (decision.Action == StartAction.Refuse ? HealingStep.Blocked : HealingStep.Searching,
                 WithUnanswered(restore));
 
-        // The bootstrap and the refusals have their own problems.
+        // A bootstrap and a refusal are reported as problems elsewhere.
         var awaitsInit = decision.Reason == StartReason.AwaitsInit;
         if (Damage is null && (_wasRefused || !(Discovers || awaitsInit))) return null;
 
@@ -243,14 +247,14 @@ internal sealed class Applicant
     private string WithUnanswered(string step) =>
         _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step;
 
-    // The first answers take a moment.
+    // Logs nothing right after the start, because the first replies take a moment.
     private void LogStep()
     {
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
         if (Step() is not var (step, text)) return;
 
-        // Every first start with a permit goes through these steps. If they take long, a copy or a volume is
-        // missing.
+        // Every first start with a bootstrap permit goes through these steps, so they are normal at first. If
+        // they take long, a server instance or a volume is missing.
         if (step == HealingStep.Searching && Starter.Founding.News == ClusterNews.None
             && Starter.BackupStep is null && _server.Now - _begunAt < FirstStartTime && Starter.HasPermit)
             _server.Events.AwaitsFirstStart(text);

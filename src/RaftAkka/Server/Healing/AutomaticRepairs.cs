@@ -8,14 +8,14 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// Sends a snapshot to the followers that ask for one, to one at a time. They ask in every acceptance, so a
-/// new leader needs no memory of a repair.
+/// Sends a snapshot to the followers that request a repair, one follower at a time. They repeat the request
+/// in every successful append reply, so a new leader need not know of earlier repairs.
 /// </summary>
 internal sealed class AutomaticRepairs(
     ServerContext server, Members members, Followers followers, OwnReplica own,
     Func<PeerProgress, RepairStream> createStream)
 {
-    /// <summary>The silence after which a follower's repair no longer delays that of others.</summary>
+    /// <summary>How long a follower may be silent before its repair gives way to other repairs.</summary>
     public static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
 
     private PeerProgress? _target;
@@ -71,8 +71,8 @@ internal sealed class AutomaticRepairs(
         HasGoodState && server.State.HasCommittedInTerm
         && members.Current.HasMajority(voter => voter == server.Id || IsHealthy(voter, need));
 
-    // To replace a state takes a majority with undisputed ones. A server that has none loses nothing, so for
-    // it a majority of logs suffices, its own included.
+    // Replacing a state requires a majority of voters whose states are undisputed. A server that has lost its
+    // state has nothing more to lose, so for it a majority of logs suffices, including its own.
     private bool IsHealthy(ServerId voter, RepairNeed need) =>
         followers.TryFind(voter, out var follower) && DigestRound.CanAsk(follower, server)
         && (need == RepairNeed.Lost

@@ -9,8 +9,9 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// The changes of members that a leader makes without an operator, under the <see cref="HealingRules"/>: it
-/// admits an <see cref="Applicant"/>, lets a spare take over, and gives an older cluster its founding id.
+/// The membership changes that a leader makes without an operator, under the <see cref="HealingRules"/>: it
+/// admits an <see cref="Applicant"/>, lets a spare take over, and gives a founding id to an older cluster
+/// that has none.
 /// </summary>
 internal sealed class Autopilot(
     ServerContext server, Members members, Followers followers, MembershipChanges changes)
@@ -25,7 +26,7 @@ internal sealed class Autopilot(
     private (TimeSpan At, LogIndex Now, LogIndex Before) _commits = (server.Now, server.State.Log.Last.Index,
         server.State.Log.Last.Index);
 
-    /// <summary>Whether the members are committed, and no change is under way.</summary>
+    /// <summary>Whether the configuration is committed, and no membership change is in progress.</summary>
     public bool IsSettled =>
         server.State.HasCommittedInTerm && members is { IsCommitted: true, Current.IsJoint: false };
 
@@ -55,7 +56,8 @@ internal sealed class Autopilot(
         var admission = HealingRules.Admission(
             members.Current, seat, new Member(name, ask.Address, Disk: request.Disk), request.IsSpare);
 
-        // The applicant takes the addresses from the log, which may still give its own to another member.
+        // Commit the members' address changes, too. The applicant takes the addresses from the log, which may
+        // still assign the applicant's address to another member.
         var refusal = changes.TryChange([.. members.Moves, .. admission]);
         if (seat is not null && refusal.Length == 0)
             server.Events.Replaces(seat.Id, admission[^1].Id, "the server there has lost its log");
@@ -65,7 +67,7 @@ internal sealed class Autopilot(
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
-        // While this process stood still, it could not hear anyone.
+        // Measure silence anew after a pause of this process, during which it could not hear anyone.
         var now = server.Now;
         if (now - _lastBeat >= AnswerTimeout) _awakeSince = now;
         _lastBeat = now;

@@ -10,25 +10,27 @@ namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// The leader appends the confirmed digests of the application's state machine to the log, with the hashes of
-/// its results, for the <see cref="ReplayCheck"/>. There they reach every server that could replay the
-/// commands, and the backups.
+/// its results, for the <see cref="ReplayCheck"/>. Through the log, they reach the backups and every server
+/// that could replay the commands.
 /// </summary>
 internal sealed class DigestLog(ServerContext server, ProposalQueue proposals, Applier applier)
 {
-    // The bytes of a snapshot may differ for equal states, so they must never stop a server.
+    // Only a canonical state hash is logged. A snapshot's bytes may differ for equal states, so their hash
+    // must never stop a server.
     private bool _isCanonical = true;
 
-    // A replay stops at the state of the latest digest, and must have passed the earlier digests by then.
+    // The index of the last digest entry. The next digest must not describe an earlier state: a replay pauses
+    // at the state of the latest digest, and must have passed the earlier digests' entries by then.
     private LogIndex _lastAdded;
 
-    /// <summary>Whether a single server should compute a digest, too.</summary>
+    /// <summary>Whether a digest is worth computing even if there is no peer to compare with.</summary>
     public bool IsBehind => HashesStateAlone && IsWanted(server.State.CommitIndex);
 
     // A single server never reads all keys of a state on disk for a digest: a damaged table would stop it at
     // each start, and no peer could repair it.
     private bool HashesStateAlone => _isCanonical && server.Parts.Features?.Value.Digest is not null;
 
-    /// <summary>Call with the leader's own digest, if enough servers have the same.</summary>
+    /// <summary>Call with the leader's own digest, if enough servers have the same digest.</summary>
     public void OnConfirmed(LogIndex index, Digest digest, bool isAlone)
     {
         _isCanonical = digest.UnorderedHash.Length == 0;
@@ -59,7 +61,8 @@ internal sealed class DigestLog(ServerContext server, ProposalQueue proposals, A
         return true;
     }
 
-    // In an idle cluster, only the latest digest's own entry follows the state that it describes.
+    // In an idle cluster, the only entry after the latest digest's state is that digest's own entry, which
+    // does not call for another digest.
     private bool IsWanted(LogIndex index) =>
         server.Kinds.Own == StateKind.Application && index > server.State.Log.Base.Index
         && (server.State.LatestDigest is not { } latest || index > latest.Of.Index.Next)

@@ -5,9 +5,10 @@ using RaftAkka.Server.State;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// The disk id with which an <see cref="Applicant"/> asks. Each admission uses up a generation, so the server
-/// gets the id only from a directory that can take a new log. The directory keeps the id until that log is
-/// open. After a crash in between, the server therefore recognizes its admission, and needs no other.
+/// Reserves the disk id that an <see cref="Applicant"/> sends with its join request. Each admission uses up a
+/// generation of the server's id, so the disk id is reserved only if the directory can take a new log. The
+/// directory keeps the disk id until that log is open. So after a crash in between, the server recognizes its
+/// admission, and does not need a second one.
 /// </summary>
 internal sealed class DiskReservation(ServerContext server)
 {
@@ -20,8 +21,8 @@ internal sealed class DiskReservation(ServerContext server)
     /// <summary>Why the last attempt has failed; null if it has not.</summary>
     public string? Problem { get; private set; }
 
-    // New with each start of the server. Neither a special value, nor the id of a log that this start has
-    // created.
+    // A disk id that is new with each start of the server. The bit operations keep it distinct from the
+    // special values, and from the id of a log that this start has created.
     private DiskId Proposal => new((server.Parts.Start.Incarnation ^ 4) | 2);
 
     public void ReserveIfDue()

@@ -18,10 +18,10 @@ namespace RaftAkka.Server.Healing;
 /// 2. If the damage repeats, <see cref="NodeIdentity"/> starts the next server with its log closed.
 /// 3. That server's <see cref="Applicant"/> finds the leader. If the <c>JoinRule</c> says so, it makes a
 /// <see cref="DiskReservation"/>, and asks for a new identity.
-/// 4. There <see cref="JoinAnswers"/> passes the request to the <see cref="Autopilot"/>, which replaces the
-/// member by a learner of the next generation, under the <c>HealingRules</c>.
+/// 4. On the leader, <see cref="JoinAnswers"/> passes the request to the <see cref="Autopilot"/>, which
+/// replaces the member by a learner of the next generation, under the <c>HealingRules</c>.
 /// 5. The applicant sees that committed, and <see cref="OnRestartAs"/> restarts the actors under the new id.
-/// 6. The log sets the old data aside and starts empty. When the server votes, the old data is deleted.
+/// 6. The log sets the old data aside and starts empty. The old data is deleted once the learner is promoted.
 /// </para>
 /// <para>
 /// <b>A rolled-back or empty directory.</b> The leader's <see cref="RollbackDetection"/>, or the disk id in
@@ -54,7 +54,9 @@ internal sealed class Healer(NodeIdentity identity, ILoggingAdapter log)
     private RaftNodeSettings Settings => identity.Settings;
 
     /// <summary>Call when one of the node's actors has failed.</summary>
-    /// <returns>The restart that the node needs unless it has begun one; null if it has to stop.</returns>
+    /// <returns>
+    /// The restart that the node needs, unless it is already restarting; null if the node has to stop.
+    /// </returns>
     public PlannedRestart? OnFailure(Exception cause, NodeCondition node)
     {
         // RocksDB cannot go on after a failed flush, and a command may be half applied. So the node's actors
@@ -66,7 +68,8 @@ internal sealed class Healer(NodeIdentity identity, ILoggingAdapter log)
             return AfterPause;
         }
 
-        // The next store throws the same exception if no other server can replace the state.
+        // Do not restart twice for one exception: the next snapshot store rethrows it if no other server can
+        // replace the state.
         if (Settings.Heals && cause != _stateDamage?.Cause && StateErrors.IsDamage(cause))
         {
             if (node.IsRunning) OnStateDamaged(cause, node);
@@ -95,7 +98,7 @@ internal sealed class Healer(NodeIdentity identity, ILoggingAdapter log)
                 LogId.Rejoining, "raft {0}: the cluster has admitted this server as {1}. It sets its data "
                 + "aside, and gets the cluster's.", Settings.Server, restart.Id);
 
-            // A damaged state goes aside with the log.
+            // Forget any damage to the state, which is moved aside together with the log.
             node.Snapshots.Damage = null;
             _stateDamage = null;
         }
@@ -130,9 +133,9 @@ internal sealed class Healer(NodeIdentity identity, ILoggingAdapter log)
 /// <summary>What a <see cref="Healer"/> has to know of its node.</summary>
 /// <param name="Now">The node's clock.</param>
 /// <param name="IsRunning">Whether its actors run, and are not already stopping.</param>
-/// <param name="HasBeenReady">Whether its server was ready once.</param>
+/// <param name="HasBeenReady">Whether its server has ever been ready.</param>
 /// <param name="HasStateOnDisk">Whether its state machine has a storage engine.</param>
-/// <param name="Snapshots">Its store, which passes a damaged state on to the next one.</param>
+/// <param name="Snapshots">Its snapshot store, which reports state damage to the next store.</param>
 internal sealed record NodeCondition(
     TimeSpan Now, bool IsRunning, bool HasBeenReady, bool HasStateOnDisk, SnapshotStore Snapshots);
 

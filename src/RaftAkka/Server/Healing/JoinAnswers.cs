@@ -10,7 +10,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// Answers <see cref="AskToJoin"/>, the one message that a server accepts from strangers. With TLS, the
+/// Answers <see cref="AskToJoin"/>, the only message that a server accepts from non-members. With TLS, the
 /// transport has checked that the sender has the role <c>peer</c> and a certificate for its host.
 /// </summary>
 internal sealed class JoinAnswers(ServerContext server, Members members, Applicant applicant)
@@ -26,7 +26,8 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
             || !_limit.TryTake(null, out _))
             return;
 
-        // A member without its log sends nothing else. But an empty one may ask a copy that wrote to it.
+        // Confirm the sender's address here, because a member without its log sends no other message. But not
+        // for a prompted request: an empty server may be asking a clone that has contacted it.
         if (!ask.IsPrompted) members.OnHeard(ask.Header.Sender, from);
 
         var leads = autopilot?.IsSettled == true;

@@ -8,9 +8,10 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// Reports what the <see cref="FileWatch"/> misses, and writes a state in memory to a snapshot again.
-/// Replacing a checkpoint or a segment deletes other files, so the scrub does that after a longer absence.
-/// A stop cannot wait for the scrub, because it discards the live state.
+/// Reports the files that the <see cref="FileWatch"/> finds missing, and rewrites the missing snapshot of an
+/// in-memory state. Replacing a checkpoint or a segment deletes other files, so that is left to the scrub,
+/// after a longer absence. A stopping server cannot wait for the scrub, because the stop discards the live
+/// state.
 /// </summary>
 internal sealed class LostFiles(ServerContext server, SnapshotKeeper snapshots)
 {

@@ -8,12 +8,12 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// The start of a server whose log begins after its newest valid snapshot. Log and vote are intact, so it
-/// keeps its identity, and acts like an outvoted server until it has the leader's snapshot.
+/// Starts a server whose log begins after its newest valid snapshot. Its log and vote are intact, so it keeps
+/// its identity. Until it has the leader's snapshot, it acts like a server whose state was outvoted.
 /// </summary>
 internal static class LostState
 {
-    /// <summary>Whether the server heals, and another voter may have the state.</summary>
+    /// <summary>Whether healing is on, and another voter may have the state.</summary>
     public static bool MayFetch(RaftNodeSettings settings, LogOpened log)
     {
         if (!settings.Heals || log.IsNew) return false;
@@ -32,12 +32,14 @@ internal static class LostState
         if (log.Base.Index <= (found.Newest?.Last.Index ?? LogIndex.Zero)) return null;
         if (found.HasReadErrors || !MayFetch(settings, log)) return null;
 
-        // The list in the settings may be outdated, and a majority of it no majority of the cluster. Without
-        // members the server never campaigns. It still grants votes, which depend only on its log.
+        // Do not fall back to the member list in the settings: it may be outdated, so a majority of it need
+        // not be a majority of the cluster. Without members the server never campaigns. It still grants
+        // votes, which depend only on its log.
         return StoredSnapshot.StandIn(log.Base, Kept(log) ?? ConfigurationCodec.Encode(Configuration.Empty));
     }
 
-    // After an older snapshot, the members may have changed in entries that are gone.
+    // The configuration that the log has kept for a snapshot. It is ignored if that snapshot is older than
+    // the log's base, because the members may have changed in entries that are gone.
     private static ReadOnlyMemory<byte>? Kept(LogOpened log) =>
         log.Members?.Snapshot >= log.Base.Index ? log.Members?.Configuration : null;
 }

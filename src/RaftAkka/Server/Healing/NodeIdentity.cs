@@ -8,8 +8,9 @@ using RaftAkka.Settings;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// The id under which a node runs its server, and how the next server starts. The settings have the first id;
-/// the log may have a later generation, and a repair brings the next.
+/// The id under which a node runs its server, and the parameters of the server's next start. The settings
+/// have the first id. The log may have a later generation of that id, and each repair creates the next
+/// generation.
 /// </summary>
 internal sealed class NodeIdentity(
     RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, AddressBook? book,
@@ -32,7 +33,8 @@ internal sealed class NodeIdentity(
     /// <summary>The damage that was found last, in one sentence, and whether it was found twice.</summary>
     public (string? Facts, bool IsProven) Damage => (_suspicion?.Facts, _damage is not null);
 
-    // Addresses without this server's came with a copy of a directory, and are those of the original.
+    // Ignore a stored address list that lacks this server's address: it came with a cloned directory, and
+    // belongs to the original.
     private IReadOnlyList<string> Remembered =>
         book?.Read() is { } addresses && addresses.Contains(configured.OwnAddress) ? addresses : [];
 
@@ -74,7 +76,7 @@ internal sealed class NodeIdentity(
         return true;
     }
 
-    /// <summary>Call when the server has started. A log that it could read ends the suspicion.</summary>
+    /// <summary>Call when the server has started. A readable log clears the suspicion of damage.</summary>
     public void OnReady()
     {
         if (_damage is null) _suspicion = null;
@@ -92,6 +94,6 @@ internal sealed class NodeIdentity(
         };
     }
 
-    /// <summary>A server's id as the settings of applications have it.</summary>
+    /// <summary>Maps a server's id to the id that applications' settings use for that server.</summary>
     public ServerId NameOf(ServerId id) => id == Settings.Server ? configured.Server : id.WithoutGeneration();
 }

@@ -31,7 +31,7 @@ internal sealed class RepairStream(
     {
         if (!_hasProposed)
         {
-            // An idle cluster has no newer entry.
+            // Append a no-op, because an idle cluster would have no newer entry to take a snapshot at.
             proposals.Add(new Proposal(ActorRefs.Nobody, Batch: 0, EntryKind.NoOp, default));
             _hasProposed = true;
         }
@@ -66,7 +66,10 @@ internal sealed class RepairStream(
         OnSnapshotUnusable();
     }
 
-    /// <summary>Starts over with keys, if this is the follower that has declined the files.</summary>
+    /// <summary>
+    /// Starts over and sends the state's keys, if the follower that declined the checkpoint's files is the
+    /// one being repaired.
+    /// </summary>
     public void OnFilesDeclined(PeerProgress follower)
     {
         if (follower == to) Stop();

@@ -9,8 +9,8 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// The leader compares the states of all servers, one round at a time. It names its commit index, which no
-/// follower has passed yet, so a comparison waits for no log entry.
+/// The leader compares the states of all servers, one round at a time. It asks for the digests at its commit
+/// index, which no follower has passed yet, so a comparison need not wait for a log entry.
 /// </summary>
 internal sealed class ReplicaComparisons(
     ServerContext server, Members members, Followers followers, OwnReplica own, SnapshotInstalls installs,

@@ -11,16 +11,16 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// Reports what the <see cref="Scrubber"/> or a read of the log finds, and mends proven damage from the live
-/// state: a new snapshot replaces a damaged one, and makes a damaged segment obsolete.
+/// Reports what the <see cref="Scrubber"/> or a read of the log finds, and repairs proven damage from the
+/// live state: a new snapshot replaces a damaged one, and makes a damaged segment obsolete.
 /// </summary>
 internal sealed class ScrubFindings(
     ServerContext server, Members members, Applier applier, SnapshotKeeper snapshots)
 {
-    // The time in which the machine must get past a damaged segment.
+    // How long the machine may take to apply past a damaged segment, before the server gives up its log.
     private static readonly TimeSpan DropTimeout = TimeSpan.FromMinutes(1);
 
-    // What follows a finding, for the operator.
+    // The sentences that tell the operator what happens after a finding.
     private const string Replaces = "The server replaces the file. Check the disk.";
     private const string WaitsForFile = "The server changes nothing yet, because the file may return. It "
         + "replaces a file that stays missing.";
@@ -45,7 +45,7 @@ internal sealed class ScrubFindings(
 
     private bool HasOtherVoter => members.OtherVoters.Any();
 
-    // Otherwise an older snapshot and the log after it may be all that a start has.
+    // If the newest snapshot is not sound, a restart may depend on an older snapshot and the log after it.
     private bool HasSoundSnapshot => snapshots.Newest is { } newest
         && !(_findings.TryGetValue(SnapshotFileNames.Of(newest.Last), out var found)
             && found.IsMended?.Invoke() != true);
@@ -53,7 +53,7 @@ internal sealed class ScrubFindings(
     /// <summary>Handles a message of the scrubber, the file watch or the log.</summary>
     /// <param name="report">The message.</param>
     /// <param name="scrubber">Its sender.</param>
-    /// <param name="tolerance">Of the cluster, if this server leads; otherwise null.</param>
+    /// <param name="tolerance">The cluster's failure tolerance if this server leads; otherwise null.</param>
     /// <returns>Whether the log was compacted.</returns>
     public bool Receive(IScrubReport report, IActorRef scrubber, FailureTolerance? tolerance)
     {
@@ -86,14 +86,15 @@ internal sealed class ScrubFindings(
         var finding = Note(SnapshotFileNames.Of(found.Last), found.Failure, next ?? Replaces);
         if (next is not null) return;
 
-        // A new checkpoint would link to the same file, so the node starts again without it.
+        // A new checkpoint would link to the same damaged file, so the node restarts without that file.
         if (found.OfLiveState is { } damage)
         {
             server.Parts.Observer.Tell(new GiveUpState(damage));
             return;
         }
 
-        // A snapshot that only lacks a file keeps its name until it is replaced, unless the next needs that.
+        // Do not set a snapshot aside that only lacks a file: it keeps its name until it is replaced, unless
+        // the next snapshot needs the same name.
         var keepsName = found.Absence == Absence.Lasting && isNewest
             && (snapshots.Obstacle is not null || applier.AppliedIndex > found.Last.Index);
         if (!found.IsGone && !keepsName) server.Parts.Snapshots.Tell(new SetSnapshotAside(found.Last));
@@ -113,7 +114,8 @@ internal sealed class ScrubFindings(
         if (!HasOtherVoter) return OnlyReports;
 
         // A state with a damaged file still serves. It is given up only if others can replace it now.
-        // A leader of two tolerates no failure, but a deleted state would stop it with the next flush.
+        // A leader of two tolerates no failure, but gives up a deleted state anyway, because the next flush
+        // would stop the server.
         var mayStepDown = tolerance is null || tolerance.Failures > 0
             || (found.Absence == Absence.StateIsDeleted && tolerance is { Failures: 0, HasSuccessor: true });
         var isReplaceable = server.View.Current.Leader is not null && mayStepDown;
@@ -136,7 +138,8 @@ internal sealed class ScrubFindings(
             found.Request.IsFromRead);
         if (!drops) return false;
 
-        // The segment's later entries may wait for a follower that needs the snapshot first.
+        // Require only the applied entries: the segment's later entries may not commit until a follower has
+        // received the snapshot.
         var applied = LogIndex.Min(last, applier.AppliedIndex);
         var before = server.State.Log.Base;
         if (snapshots.Newest?.Last.Index is { } newest && applied <= newest && HasSoundSnapshot)
@@ -153,7 +156,8 @@ internal sealed class ScrubFindings(
         // Without a snapshot, the follower that needs the entry would wait for ever behind this leader.
         var starvesFollower = found.Request.IsFromRead && snapshots.Problem is not null;
 
-        // A new identity needs a leader and other voters, and a state that is being repaired will do instead.
+        // Postpone giving up the log if that cannot help: a new identity needs a leader and other voters, and
+        // a repair of the state makes a new identity unnecessary.
         if ((applied >= LogIndex.Min(last, server.State.CommitIndex) && !starvesFollower)
             || snapshots.Replica.Need != RepairNeed.None || snapshots.IsRestoring
             || !HasOtherVoter || server.View.Current.Leader is null)
@@ -182,10 +186,11 @@ internal sealed class ScrubFindings(
 
     private sealed record Finding(string Problem, string Next)
     {
-        /// <summary>The last pass that has seen it.</summary>
+        /// <summary>The last scrub pass that reported this finding.</summary>
         public long Pass { get; set; }
 
-        /// <summary>Since when only the machine has kept a segment from being dropped.</summary>
+        /// <summary>Since when the state machine has been the only obstacle to dropping the
+        /// segment.</summary>
         public TimeSpan Since { get; set; }
 
         public Func<bool>? IsMended { get; set; }

@@ -8,8 +8,9 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// An operator's requests to compare and to repair. A repair compares, replaces the follower's state with the
-/// leader's, and compares again. Clients repeat their requests, so one that cannot start now is dropped.
+/// Handles an operator's requests to compare and to repair states. A repair compares, replaces the follower's
+/// state with the leader's, and compares again. Clients repeat their requests, so a request that cannot start
+/// now is dropped.
 /// </summary>
 internal sealed class VerifyRequests(
     ServerContext server, Followers followers, OwnReplica own, ReplicaComparisons comparisons,

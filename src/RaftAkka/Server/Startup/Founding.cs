@@ -10,25 +10,27 @@ using RaftAkka.Server.State;
 namespace RaftAkka.Server.Startup;
 
 /// <summary>
-/// <c>raftakka init</c>: gives servers that find each other the list for their <see cref="Bootstrap"/>. The
-/// server that the operator asks makes the list once all others have answered as empty, and they take it from
-/// its answers. Servers with <c>raft.members</c> have their list, and only lack the order to use it. The list
-/// and the order expire soon, so that servers that later lose their disks cannot use them.
+/// Implements <c>raftakka init</c>: gives servers that discover each other the member list for their
+/// <see cref="Bootstrap"/>. The server that the operator contacts builds the list once all others have
+/// reported that they are empty, and they take the list from its replies. Servers with <c>raft.members</c>
+/// already have a list, and only lack the instruction to use it. The list and the instruction expire soon, so
+/// that servers that later lose their disks cannot use them.
 /// </summary>
 internal sealed class Founding(ServerContext server, Members members, Survey survey)
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
-    // A leader sends heartbeats to a member that has lost its disk, and other survivors ask for its vote.
-    // After a host has vanished silently, a leader can need longer: 5 s to close the dead connection, and
-    // connection-timeout for a dial that gets no answer.
+    // Listen for an existing cluster before a bootstrap: a leader sends heartbeats to a member that has lost
+    // its disk, and other survivors ask for its vote. After a host has vanished silently, a leader can need
+    // longer than this: 5 s to close the dead connection, and connection-timeout for a connection attempt
+    // that gets no answer.
     private readonly TimeSpan _listensUntil = server.Now + (2 * server.Settings.ElectionTimeoutMax);
 
     private TimeSpan _toldUntil;
     private TimeSpan _keptUntil;
     private bool _isForbidden;
 
-    /// <summary>The latest sender that has written on behalf of a cluster; null if there is none.</summary>
+    /// <summary>The last address that sent a message for an existing cluster; null if none.</summary>
     public string? HeardFrom { get; private set; }
 
     /// <inheritdoc cref="StartFacts.HasListened"/>
@@ -61,7 +63,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     }
 
     /// <summary>
-    /// Call with every peer's message. A cluster writes to its members, even if their settings lack it.
+    /// Call with every peer message. A cluster contacts its members even if their settings do not list it.
     /// </summary>
     public void OnMessage(MessageHeader header, IActorRef from)
     {
@@ -72,7 +74,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         survey.OnHeardOfCluster(from.Path.Address);
     }
 
-    /// <param name="obstacle">The answer if the backups allow no new cluster; otherwise null.</param>
+    /// <param name="obstacle">The reply to give if the backups prevent a new cluster; otherwise null.</param>
     public InitAnswer OnInit(InitAnswer? obstacle)
     {
         if (members.Index > LogIndex.Zero)
@@ -83,7 +85,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (survey.LatestMembers is var (known, _))
             return Answer(InitOutcome.Exists, $"its members are {known}");
 
-        // A heartbeat may come before the answers that say whose it is.
+        // Do not refuse yet: a heartbeat may arrive before the replies that identify its cluster.
         if (HeardFrom is not null && (survey.Discovered is null || survey.Unanswered.Any()) && Discovers)
             return Answer(InitOutcome.Waiting, "it has heard from an existing cluster, and asks the others");
         if (HeardFrom is not null)
@@ -127,7 +129,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     }
 
     /// <summary>
-    /// Call regularly. A server that has seen a cluster also gives up the list in its settings.
+    /// Call regularly. Drops the bootstrap member list if it has expired or the server has seen a cluster. In
+    /// the second case, even a list from the settings is dropped.
     /// </summary>
     public void DropOutdatedList()
     {

@@ -4,9 +4,11 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Server.Startup;
 
-/// <summary>The refusal of a target that lacks a group, with all steps that lead out of it.</summary>
+/// <summary>
+/// The error message for a backup target that lacks one of the node's groups, with all ways to fix that.
+/// </summary>
 /// <param name="settings">The server's settings.</param>
-/// <param name="restore">What they say about a restore.</param>
+/// <param name="restore">The restore mode that those settings select.</param>
 internal sealed class MissingGroupText(RaftNodeSettings settings, RestoreSetting restore)
 {
     public string Of(GroupName missing, SiblingGroup present) =>
@@ -23,7 +25,7 @@ internal sealed class MissingGroupText(RaftNodeSettings settings, RestoreSetting
             ? $"Once the other groups are restored, turn backup.restore off, and {missing} may begin empty."
             : $"Then {missing} may begin empty.";
 
-        // An application does not bootstrap a journal that its leases remember.
+        // Mention init, because an application does not bootstrap a journal that its leases group remembers.
         return settings.Founder == FounderKind.Application
             ? $"{begins} If it still waits, run 'raftakka-journal init --cluster {settings.Cluster} --seed "
                 + $"{settings.OwnAddress}'."

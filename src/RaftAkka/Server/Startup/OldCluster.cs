@@ -6,22 +6,23 @@ using RaftAkka.Server.State;
 namespace RaftAkka.Server.Startup;
 
 /// <summary>
-/// The cluster whose backups a server has restored. Until the new cluster is founded, the server may have the
-/// old one's name, and its log has the old terms and indexes. So an old leader would take it for a follower,
-/// and hand it the very entries that the restore has left out.
+/// Detects messages from the cluster whose backups this server has restored. Until the new cluster is
+/// bootstrapped, the server may have the old cluster's name, and its log has the old terms and indexes. So an
+/// old leader would treat it as a follower, and send it the very entries that the restore has left out.
 /// </summary>
 internal sealed class OldCluster(ServerContext server)
 {
     private (string Address, TimeSpan At)? _last;
 
-    /// <summary>The address from which that cluster has just written; null if it has not.</summary>
+    /// <summary>The address from which the old cluster has recently sent a message; null if none.</summary>
     public string? Sender =>
         _last is var (address, at) && server.Now - at < 10 * server.Settings.ElectionTimeoutMax
             ? address
             : null;
 
     /// <summary>
-    /// Whether a message is of an old cluster. Later, the new founding id keeps such messages out.
+    /// Whether a message comes from an old cluster. After the bootstrap, the new founding id keeps such
+    /// messages out instead.
     /// </summary>
     public bool HasSent(MessageHeader header, IActorRef from)
     {

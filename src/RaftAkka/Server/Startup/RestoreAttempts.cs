@@ -7,9 +7,9 @@ using RaftAkka.Server.State;
 namespace RaftAkka.Server.Startup;
 
 /// <summary>
-/// Prepares a restore at the start, and repeats it after a failure. An attempt lists the target, downloads
-/// the backups, and lists again. The cluster of those backups may live where this server's settings or
-/// network do not lead, and only its writes show that.
+/// Prepares a restore at startup, and retries it after a failure. An attempt lists the target, downloads the
+/// backups, and lists the target again. The cluster that wrote the backups may still run where this server's
+/// settings or network cannot reach it, and only new writes to the target reveal that.
 /// </summary>
 internal sealed class RestoreAttempts(ServerContext server, IRestoreSource source)
 {
@@ -25,8 +25,8 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     private TimeSpan _delay = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long the target must stay silent. Old backups shorten nothing, because a wrong clock makes a
-    /// living cluster look old.
+    /// How long the target must stay unchanged. The wait is not shortened for old backups, because a wrong
+    /// clock makes a live cluster's backups look old.
     /// </summary>
     public TimeSpan Watch => SilentLosses * server.Settings.BackupLossMax;
 
@@ -36,7 +36,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
     /// <summary>Why the last attempt has failed; null if the next one is due.</summary>
     public string? Failure => _failure is var (facts, until) && server.Now < until ? facts : null;
 
-    /// <summary>The cluster that wrote the backups, if a download has shown that it is another.</summary>
+    /// <summary>The cluster that wrote the backups, if a download has shown that it is not ours.</summary>
     public ClusterId? OtherSource => _otherSource?.Name;
 
     /// <summary>Call with each new listing, because the operator may have mounted other backups.</summary>
@@ -45,7 +45,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
         if (catalogue.Head?.Id.Founding != _otherSource?.Founding) _otherSource = null;
     }
 
-    /// <summary>Call regularly while the server is to restore.</summary>
+    /// <summary>Call regularly while the start rule's decision is to restore.</summary>
     /// <returns>The restore, once the server may adopt it; otherwise null.</returns>
     public PreparedRestore? Advance()
     {
@@ -60,7 +60,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
                     _step = Download(listing.Result.Result.Catalogue);
                     break;
                 case Downloading download when download.Result.Result.Source != server.Settings.Cluster:
-                    // Under another name, it replaces no cluster.
+                    // No need to watch the target: a restore under another name replaces no cluster.
                     _otherSource = (download.From.Head!.Id.Founding, download.Result.Result.Source);
                     return download.Result.Result;
                 case Downloading download when server.Now < download.WatchEnds:
@@ -115,7 +115,7 @@ internal sealed class RestoreAttempts(ServerContext server, IRestoreSource sourc
 
     private sealed record Confirming(Task<TargetListing> Result, Downloading Download) : Step(Result)
     {
-        // Names, and not their times, because a clock may have been wrong.
+        // Compare the objects' names instead of their times, because a clock may have been wrong.
         public bool IsUnchanged => Result.Result.Catalogue.Head is { } head
             && !head.Objects.Except(Download.From.Head!.Objects).Any();
     }

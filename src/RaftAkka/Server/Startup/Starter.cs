@@ -51,7 +51,7 @@ internal sealed class Starter
         : _server.State.Log.Last.Index > LogIndex.Zero ? OwnLog.Other
         : OwnLog.Empty;
 
-    /// <summary>The decision in sentences, if backups are its reason; otherwise null.</summary>
+    /// <summary>The decision as text for the operator, if it is due to backups; otherwise null.</summary>
     public string? BackupStep => StepOf(Facts);
 
     /// <summary>What a server that waits for <c>init</c> tells the operator.</summary>
@@ -82,7 +82,8 @@ internal sealed class Starter
         HearsOldCluster = OldCluster.Sender is not null,
         MustTellTarget = _notice?.IsDue == true,
 
-        // A damaged log, or one of the first release, has no members either, but is no new cluster's.
+        // Consider the target only before a bootstrap. A damaged log, or a log from the first release, has no
+        // members either, but does not belong to a new cluster.
         Target = _listings is not null && _members.AwaitsBootstrap ? _listings.State : TargetState.NotSet,
         Siblings = _listings?.Last?.Siblings ?? [],
         Restore = _restore,
@@ -94,7 +95,8 @@ internal sealed class Starter
     /// <summary>Call once the server has read its data.</summary>
     public void OnRecovered()
     {
-        // raft.join guards against an empty start. A restore is the operator's order to found a cluster.
+        // Use the listed members despite raft.join: that setting guards against an empty start, but a restore
+        // is the operator's instruction to bootstrap a cluster.
         if (Log == OwnLog.Restored && _server.Settings.Joins)
             _members.Assume(Members.ListedIn(_server.Settings));
 
@@ -105,7 +107,9 @@ internal sealed class Starter
     }
 
     /// <summary>Call regularly while the server looks for a cluster.</summary>
-    /// <exception cref="InvalidOperationException">A server that nobody can reach cannot start.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The start is refused, and no other server can reach this one, so waiting would not help.
+    /// </exception>
     public void OnTick()
     {
         Founding.DropOutdatedList();
@@ -133,8 +137,9 @@ internal sealed class Starter
         if (decision.Action == StartAction.Bootstrap || BackupStep?.TrimEnd('.') is not { } step)
             return Founding.OnInit(obstacle: null);
 
-        // A restored server among the others is no reason to refuse, so all must have answered. A group stops
-        // being missing by itself when its sibling on this node has caught up.
+        // Refuse only once all servers have answered, because one of them may be restored, which is no reason
+        // to refuse. A missing group is never final: it resolves itself when the node's other group has
+        // caught up.
         var isFinal = decision is { Action: StartAction.Refuse, Reason: not StartReason.GroupIsMissing }
             && _survey.Discovered is not null && !_survey.Unanswered.Any();
         return Founding.OnInit(new InitAnswer(
@@ -209,7 +214,7 @@ internal sealed class Starter
 
     private void Restore()
     {
-        // Only the download tells whose backups they are, so the rule decides again.
+        // Evaluate the rule again, because only the download reveals which cluster wrote the backups.
         if (_attempts!.Advance() is not { } prepared || Decision.Action != StartAction.Restore) return;
 
         _server.Events.Warn(LogId.RestoredAtStart, prepared.Summary);

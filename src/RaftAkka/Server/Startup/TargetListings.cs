@@ -8,7 +8,8 @@ internal sealed class TargetListings(ServerContext server, IRestoreSource source
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    // A target that has stopped answering may have got backups since.
+    // How long an empty listing stays valid. A target that has stopped answering may have received backups
+    // since.
     private static readonly TimeSpan EmptyFor = 3 * Pause;
 
     private Task<TargetListing>? _running;

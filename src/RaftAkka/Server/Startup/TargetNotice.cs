@@ -5,12 +5,14 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Startup;
 
 /// <summary>
-/// Tells the backup target of a restored cluster before its first election. The leader's first backup comes
-/// later, and a second loss in between must not bring back the writes that the restore has undone.
+/// Records a restore in the backup target before the restored cluster's first election. The leader's first
+/// backup comes later, and a second data loss in between must not bring back the writes that the restore has
+/// undone.
 /// </summary>
 /// <remarks>
-/// The server waits for as long as that takes. Only a restore of the whole log may do without, because it has
-/// undone nothing. So a read-only target, such as the replica of a bucket, still brings a cluster back.
+/// The server waits until the marker is written, however long that takes. Only a restore of the whole log may
+/// continue without the marker, because it has undone nothing. So a cluster can still be restored from a
+/// read-only target, such as the replica of a bucket.
 /// </remarks>
 internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
 {
@@ -23,10 +25,12 @@ internal sealed class TargetNotice(ServerContext server, IRestoreSource source)
     private TimeSpan _nextDue;   // While an attempt runs, when it was due.
     private bool _hasEnded;
 
-    /// <summary>Why the target has no note yet, in sentences; null at first.</summary>
+    /// <summary>Why the marker is not written yet, for the operator; null before any failure.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Whether the server replaces a cluster of the target, and has yet to say so.</summary>
+    /// <summary>
+    /// Whether the restore replaces a cluster that wrote to the target, and has yet to be recorded there.
+    /// </summary>
     public bool IsDue =>
         !_hasEnded && server.State.Restored is { } note && note.Predecessor != FoundingId.None;
 

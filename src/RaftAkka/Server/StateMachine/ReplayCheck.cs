@@ -9,13 +9,13 @@ using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.StateMachine;
 
-/// <summary>What a server does after the digest of a replay.</summary>
+/// <summary>What a server does once it has computed the digest of a replayed state.</summary>
 internal enum ReplayVerdict
 {
     /// <summary>The digest was not for the present check.</summary>
     None,
 
-    /// <summary>The state is the logged one, or nothing shows that it is not.</summary>
+    /// <summary>The state matches the logged digest, or nothing shows that it differs.</summary>
     Continue,
 
     /// <summary>The state differs, and an operator has accepted that.</summary>
@@ -24,14 +24,14 @@ internal enum ReplayVerdict
 }
 
 /// <summary>
-/// Compares a state that was computed from old entries with the digest that the log has of it. That finds a
-/// release which decides acknowledged commands differently, also if all servers run it. If the states cannot
-/// be compared, for example because their classes differ, the hashes of the results decide.
+/// Compares a state that was replayed from old entries with the digest that the log holds for it. That
+/// detects a release that applies acknowledged commands differently, even if all servers run that release. If
+/// the states cannot be compared, for example because their classes differ, the hashes of the results decide.
 /// </summary>
 /// <remarks>
-/// It checks the state only at the latest digest that it knows, because that costs a pass over the state.
-/// Until that check ends, the state must reach neither a client nor a snapshot. The previous release then
-/// still finds the data as it has left it.
+/// It checks the state only at the latest known digest, because a check costs a pass over the state. Until
+/// the check ends, the state must reach neither a client nor a snapshot. So after a rollback, the previous
+/// release still finds the data as it left it.
 /// </remarks>
 internal sealed class ReplayCheck(ServerContext server)
 {
@@ -40,7 +40,9 @@ internal sealed class ReplayCheck(ServerContext server)
     private AskDigest? _asked;
     private bool _knowsEarlierDigests;
 
-    /// <summary>Call before entries are passed to the machine, unless some are being read for it.</summary>
+    /// <summary>
+    /// Call before passing entries to the machine, unless a log read for the machine is in progress.
+    /// </summary>
     public void Prepare(LogIndex dispatched)
     {
         if (server.MachineHealth.IsUnchecked && IsInLog(_expected)) return;
@@ -53,9 +55,10 @@ internal sealed class ReplayCheck(ServerContext server)
     /// <summary>The last of the committed entries that the machine may get now.</summary>
     public LogIndex Limit(LogIndex dispatched, LogIndex committed)
     {
-        // A digest follows the entries that it describes, so a server that catches up after its start could
-        // pass each one before it arrives. If all servers have restarted, nobody would outvote it. All their
-        // digests precede the entries of the present term.
+        // Hold back an application's entries until an entry of the current term is committed, because all
+        // digests from before a restart precede that entry. A digest follows the entries that it describes,
+        // so a server that catches up after its start could otherwise apply past each digest's index before
+        // the digest arrives. If all servers have restarted, no other server would outvote a wrong state.
         _knowsEarlierDigests |= committed > dispatched && server.State.HasCommittedInTerm;
         if (!_knowsEarlierDigests && server.Kinds.Own == StateKind.Application) return dispatched;
 
@@ -113,7 +116,7 @@ internal sealed class ReplayCheck(ServerContext server)
         return ReplayVerdict.Accepted;
     }
 
-    // Only disks that were reset lose a committed entry.
+    // A digest's entry is committed, so it can only be missing from the log if disks were reset.
     private bool IsInLog(LoggedDigest? digest) =>
         digest is not null && server.State.Log.Terms.Holds(digest.Of);
 }

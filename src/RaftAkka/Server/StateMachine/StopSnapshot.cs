@@ -13,18 +13,21 @@ namespace RaftAkka.Server.StateMachine;
 /// log's commands again, and a changed rule would change results that clients already have.
 /// </summary>
 /// <remarks>
-/// From its first step on, the server neither leads nor stores entries, and only learns which of its entries
-/// are committed. So if all servers stop under load, the majority that has stored a command also saves its
-/// result. Otherwise the followers would decide the last commands again, and outvote the leader.
+/// From the first step of the stop on, the server neither leads nor stores entries, and only learns which of
+/// its entries are committed. So if all servers stop under load, the majority that has stored a command also
+/// saves its result. Otherwise the followers would apply the last commands again after the restart, and
+/// outvote the leader's state.
 /// </remarks>
 internal sealed class StopSnapshot(
     ServerContext server, SnapshotKeeper snapshots, KindGuard kinds,
     Func<TimeSpan, object, ICancelable> tellSelfAfter)
 {
-    /// <summary>A host waits 3 s, and the warning must reach the log before that.</summary>
+    /// <summary>
+    /// The time limit for saving. A host waits 3 s, and the warning must be logged before that.
+    /// </summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(2.8);
 
-    // The leader may have stopped, too.
+    // Limits the wait for the last entries to commit, because the leader may have stopped, too.
     private static readonly TimeSpan CommitWaitMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
@@ -34,8 +37,8 @@ internal sealed class StopSnapshot(
     private ICancelable? _timer;
 
     /// <summary>
-    /// The built-in machines have feature levels instead. A program that may run on another's data must not
-    /// replace that data's log with a snapshot.
+    /// Whether a stop must save a snapshot. Not for the built-in machines, which have feature levels instead.
+    /// Nor if the data may belong to another kind of machine, whose log a snapshot must not replace.
     /// </summary>
     public bool IsNeeded => server.Kinds.Own == StateKind.Application && kinds.OwnProblem is null;
 
@@ -47,7 +50,8 @@ internal sealed class StopSnapshot(
         server.State.CommitIndex < server.State.Log.Last.Index && server.View.Current.Leader is not null
         && server.Now - _began < CommitWaitMax;
 
-    // Only their leader knows that it has not acknowledged the last entries.
+    // Why the last commands may be acknowledged but unsaved; null if they cannot be. Only the leader that
+    // appended the last entries knows that it has not acknowledged them.
     private string? Doubt =>
         server.State.CommittedAsLeader.Term != server.State.Log.Last.Term && MayHaveUnsavedCommands()
             ? "no leader has told it whether its last entries are committed"
@@ -82,7 +86,7 @@ internal sealed class StopSnapshot(
         if (_waiting.Count > 0) End("the stop has not waited for the snapshot");
     }
 
-    // Entries that are only on the disk count as commands.
+    // An entry that is not in memory is assumed to hold commands.
     private bool MayHaveUnsavedCommands()
     {
         var log = server.State.Log;
@@ -116,7 +120,7 @@ internal sealed class StopSnapshot(
 
     private void End(string? failure)
     {
-        // A diverged server has reported that its state must not be kept.
+        // No warning for a diverged server, which has already reported that its state must not be kept.
         if (failure is not null && server.MachineHealth.Divergence is null)
             server.Events.Warn(
                 LogId.StateNotSaved,
@@ -129,6 +133,6 @@ internal sealed class StopSnapshot(
         _waiting.Clear();
     }
 
-    /// <summary>The server calls <see cref="Poll"/>.</summary>
+    /// <summary>The timer message that makes the server call <see cref="Poll"/>.</summary>
     internal sealed record PollDue : INoSerializationVerificationNeeded;
 }
