@@ -60,8 +60,10 @@ public sealed partial class KeyValueMachine
     /// <summary>The number of keys.</summary>
     internal int Count => _state.Count;
 
-    /// <summary>Counters for the live page. Any thread may read them: each is one field, but together they
-    /// are no consistent snapshot.</summary>
+    /// <summary>
+    /// Counters for the live page. Any thread may read them: each is one field, but together they are not a
+    /// consistent snapshot.
+    /// </summary>
     internal (long Revision, int Keys, long Bytes, int Leases, int Watches) Counters =>
         (Revision, Count, _state.Bytes, _state.Leases.Count, _watches.Count);
 

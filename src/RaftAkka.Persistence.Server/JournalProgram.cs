@@ -17,7 +17,7 @@ internal static class JournalProgram
     public static CommandLine Make(ToolConsole console, CancellationToken stop) =>
         Make(console, useMembers: null, stop);
 
-    /// <param name="console">The tool's output streams.</param>
+    /// <param name="console">The tool's standard input, output and error streams.</param>
     /// <param name="useMembers">Replaces the servers in a test of the member subcommands.</param>
     /// <param name="stop">Canceled when the process gets a signal.</param>
     public static CommandLine Make(ToolConsole console, UseMembers? useMembers, CancellationToken stop)

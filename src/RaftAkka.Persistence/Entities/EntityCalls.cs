@@ -14,7 +14,8 @@ namespace RaftAkka.Persistence.Entities;
 /// </remarks>
 internal sealed class EntityCalls(LocalCell cell)
 {
-    // An AsyncLocal, because the entity's code continues on another thread after it awaits a call.
+    // An AsyncLocal, because the entity's code continues on another thread if a call ends while it is
+    // awaited.
     private static readonly AsyncLocal<IActorRef?> Continued = new();
 
     private readonly Lock _changing = new();

@@ -31,8 +31,9 @@ internal sealed class StaticInstances
             var name = $"{(Fits(owner) ? "" : owner.Name + ".")}{MemberFinder.NameOf(field)}";
             var isOwn = (Fits(owner) || Fits(owner.DeclaringType)) && Holds(field.FieldType);
 
-            // Do not store an instance by name if it depends on the clock or the host, because it differs
-            // between servers. A static counter of the type's instances is not such a dependency.
+            // Do not store an instance by name if it depends on a clock, random numbers, the host or a static
+            // variable, because it differs between servers. A static counter of the type's instances is not
+            // such a dependency.
             var isNamed = (isOne || isOwn) && !MethodBodies.IsAmbient(field, type) && !IsCache(field);
             if (isNamed && isOne && field.IsInitOnly && IsFixed && shape.EqualsByReference)
                 Constants = [.. Constants, (name, InstancesIn(field).FirstOrDefault())];

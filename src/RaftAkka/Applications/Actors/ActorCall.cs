@@ -108,5 +108,7 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
         $"The {Message.GetType().Name} {outcome}. {cause.Message}";
 }
 
-/// <summary>Marks a typed client's exception that means the state machine rejected the command.</summary>
+/// <summary>
+/// Marks a typed client's exception that means the state machine rejected the command and changed nothing.
+/// </summary>
 internal interface IRefusal;
