@@ -85,6 +85,12 @@ internal sealed class LeaderFixture
         return entries;
     }
 
+    public void CommitsEntry()
+    {
+        Proposals.Add(new Proposal(_sam.Cora, Batch: 0, EntryKind.NoOp, default));
+        CommitsProposals();
+    }
+
     public void TakesSnapshot(StoredSnapshot snapshot)
     {
         Keeper.Take();

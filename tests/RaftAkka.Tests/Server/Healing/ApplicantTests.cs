@@ -101,6 +101,33 @@ public sealed class ApplicantTests : ServerStory
         AssertWaits("It has needed many repairs");
     }
 
+    [Theory, InlineData("stranger"), InlineData("other cluster")]
+    public void Only_an_asked_server_of_its_own_cluster_can_admit_it(string sender)
+    {
+        FindsLeader(Answer(OldSeat));
+        Disk.Says(new DiskReserved(NewDisk));
+        var admission = Answer(NewSeat);
+
+        if (sender == "stranger") Tim.Says(admission);
+        else Ann.Says(admission with { Header = admission.Header with { Founding = new FoundingId(88) } });
+
+        Assert.Empty(Observer.HearsAll().OfType<RestartAs>());
+    }
+
+    [Fact]
+    public void It_passes_on_why_the_leader_cannot_admit_it_and_logs_that_after_two_seconds()
+    {
+        var warnings = CreateTestProbe();
+        Sys.EventStream.Subscribe(warnings.Ref, typeof(Warning));
+        FindsLeader(Answer(OldSeat) with { Obstacle = "bea has to catch up first" });
+        Wait(1749);
+        Assert.Null(warnings.ReceiveOne(TimeSpan.Zero));
+
+        Wait(1);
+
+        Assert.Matches("bea has to catch up first", $"{warnings.ReceiveOne(TimeSpan.Zero)}");
+    }
+
     private JoinAnswer Answer(Member seat)
     {
         var header = Ann.Header(5) with { Founding = Founded };

@@ -150,7 +150,7 @@ public sealed class AutopilotTests
 
         Admit(Bea, "bea:4053");
 
-        Assert.Equal(MemberRole.Voter, RoleOf(Bea));
+        Assert.Equal(At(1), _sam.Members.Index);
     }
 
     [Theory, InlineData("outvoted"), InlineData("doubted"), InlineData("rolled back")]
@@ -158,7 +158,8 @@ public sealed class AutopilotTests
     {
         if (fault == "rolled back") Leads(Members("ann bea cid~ sam").WithDisk(Ann, DiskId.RolledBack));
         Beats(seconds: 1, hearing: [Ann, Cid]);
-        if (fault == "outvoted") _leader.Hears(Ann, report => report with { Replica = ReplicaState.Outvoted });
+        if (fault == "outvoted")
+            _leader.Hears(Ann, report => report with { Replica = ReplicaState.Outvoted });
         if (fault == "doubted") _leader.ProgressOf(Ann).StartDoubting(ReadRound.None);
 
         Assert.Matches("no majority without ann", Admit(Bea, "bea:4053"));
@@ -189,8 +190,7 @@ public sealed class AutopilotTests
         _isCidSpare = true;
         Beats(seconds: 1, hearing: [Ann, Cid]);
         _leader.Applies();
-        _leader.Proposals.Add(new(_sam.Cora, Batch: 0, EntryKind.NoOp, default));
-        _leader.CommitsProposals();
+        _leader.CommitsEntry();
         for (var beat = 0; beat < 300; beat++)
         {
             _sam.Pass(100);
@@ -216,6 +216,40 @@ public sealed class AutopilotTests
 
         Leads(Members("ann bea cid~ sam").WithFounding(new FoundingId(88)), founding: Founded);
         Assert.Equal(new FoundingId(88), _sam.Members.Current.Founding);
+    }
+
+    [Fact]
+    public void Members_that_only_the_settings_name_get_no_founding_id()
+    {
+        var sam = new ServerFixture(
+            log: [5], commit: 1,
+            changeParts: parts => parts with { Start = new() { NewFounding = Founded } });
+        var leader = new LeaderFixture(sam);
+        leader.Hears(Ann);
+        leader.Hears(Bea);
+
+        new Autopilot(sam.Server, sam.Members, leader.Followers, leader.Changes).Beat();
+
+        Assert.Equal(LogIndex.Zero, sam.Members.Index);
+    }
+
+    [Fact]
+    public void A_spare_that_trails_a_busy_leader_by_less_than_an_election_timeout_takes_over()
+    {
+        _isCidSpare = true;
+        Beats(seconds: 19, hearing: [Ann, Cid]);
+        _leader.Applies();
+
+        for (var beat = 0; beat < 20 && _autopilot.IsSettled; beat++)
+        {
+            _leader.Hears(Cid, report => report with { IsSpare = true });
+            _leader.CommitsEntry();
+            _sam.Pass(100);
+            _leader.Hears(Ann);
+            _autopilot.Beat();
+        }
+
+        Assert.Equal(MemberRole.Voter, RoleOf(Cid));
     }
 
     [MemberNotNull(nameof(_sam), nameof(_leader), nameof(_autopilot))]

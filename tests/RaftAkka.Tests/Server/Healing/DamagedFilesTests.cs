@@ -58,8 +58,9 @@ public sealed class DamagedFilesTests
         Assert.Equal(LogIndex.Zero, Base);
 
         _parts.Keeper.OnWritten(new SnapshotWritten(Snapshot(3, 5)), needed: []);
-        Assert.True(Receives(SegmentUpTo(2)));
-        Assert.True(Receives(SegmentUpTo(2)));
+        Assert.True(Receives(SegmentUpTo(3)));
+        Assert.True(Receives(SegmentUpTo(3)));
+        Assert.False(Receives(SegmentUpTo(3) with { Last = null }));
     }
 
     [Fact]
@@ -102,7 +103,8 @@ public sealed class DamagedFilesTests
     public void The_log_is_kept_while_all_its_committed_entries_are_applied(int last) =>
         Assert.False(GivesUpLogAfter(60_000, SegmentUpTo(last)));
 
-    [Theory, InlineData("no leader"), InlineData("no other voter"), InlineData("repair"), InlineData("restore")]
+    [Theory]
+    [InlineData("no leader"), InlineData("no other voter"), InlineData("repair"), InlineData("restore")]
     public void The_log_is_kept_if_no_new_identity_is_possible_or_needed(string reason)
     {
         _sam.Server.State.Commit(At(5));
@@ -151,7 +153,7 @@ public sealed class DamagedFilesTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void The_newest_snapshot_keeps_its_name_until_its_replacement_if_it_only_lacks_a_file(bool lacksFile)
+    public void The_newest_snapshot_keeps_its_name_meanwhile_if_it_only_lacks_a_file(bool lacksFile)
     {
         _parts.TakesSnapshot(Snapshot(1, 5));
 
@@ -168,7 +170,8 @@ public sealed class DamagedFilesTests
 
         Receives(BadNewest with
         {
-            Failure = Damaged with { Kind = ReadFailureKind.Missing }, IsGone = true, Absence = Absence.Lasting,
+            Failure = Damaged with { Kind = ReadFailureKind.Missing }, IsGone = true,
+            Absence = Absence.Lasting,
         });
 
         _sam.Snapshots.HearsNothing();
@@ -185,6 +188,42 @@ public sealed class DamagedFilesTests
 
         Assert.Empty(_sam.Machine.HearsAll().OfType<CaptureSnapshot>());
         _sam.Snapshots.HearsNothing();
+    }
+
+    [Fact]
+    public void A_server_without_healing_only_reports_a_damaged_snapshot()
+    {
+        var sam = new ServerFixture(log: [5, 5, 5], commit: 3, settings => settings with { Heals = false });
+        var parts = new LeaderFixture(sam);
+        var findings = new ScrubFindings(sam.Server, sam.Members, parts.Applier, parts.Keeper);
+
+        findings.Receive(BadOlder, sam.Cora, tolerance: null);
+
+        sam.Snapshots.HearsNothing();
+        Assert.Matches("leaves the file", Assert.Single(findings.Problems));
+    }
+
+    [Fact]
+    public void A_newest_snapshot_that_stays_missing_is_replaced_although_it_is_a_finding_already()
+    {
+        HasSnapshot();
+        Receives(BadNewest with { Absence = Absence.New });
+
+        Receives(BadNewest with { Absence = Absence.Lasting });
+
+        _sam.Machine.Hears<CaptureSnapshot>();
+        Assert.Matches("The server replaces the file", Assert.Single(_findings.Problems));
+    }
+
+    [Fact]
+    public void A_damaged_older_snapshot_is_set_aside_even_while_the_newest_is_damaged()
+    {
+        HasSnapshot();
+        Receives(BadNewest);
+
+        Receives(BadOlder);
+
+        Assert.Contains(new SetSnapshotAside(Id(1, 5)), _sam.Snapshots.HearsAll());
     }
 
     [Fact]
@@ -214,7 +253,8 @@ public sealed class DamagedFilesTests
         Assert.Equal(givesUp, GivesUpState(found, new(_sam.Server, _sam.Members, _parts.Readiness)));
     }
 
-    private static SegmentFound SegmentUpTo(int last) => new(new FindSegment(1, Damaged, Drops: true), At(last));
+    private static SegmentFound SegmentUpTo(int last) =>
+        new(new FindSegment(1, Damaged, Drops: true), At(last));
 
     private void HasSnapshot() => _parts.TakesSnapshot(Snapshot(3, 5));
 

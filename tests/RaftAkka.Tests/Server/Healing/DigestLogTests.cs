@@ -1,10 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Digests;
 using RaftAkka.Machine;
-using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Healing;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
-using static RaftAkka.Tests.Server.Cast.ServerFixture;
 
 namespace RaftAkka.Tests.Server.Healing;
 
@@ -15,21 +14,12 @@ public sealed class DigestLogTests
     private static readonly Digest Other = Canonical with { Hash = new('c', 32) };
     private static readonly Digest OfBytes = Canonical with { UnorderedHash = new('d', 32) };
 
-    private readonly MachineFeatures _features = new(new Tally());
-    private readonly ServerFixture _sam;
-    private readonly LeaderFixture _leader;
-    private readonly ReplicaComparisons _comparisons;
+    private MachineFeatures _features;
+    private ServerFixture _sam;
+    private LeaderFixture _leader;
+    private ReplicaComparisons _comparisons;
 
-    public DigestLogTests()
-    {
-        _sam = new(log: [5, 5], commit: 2, changeParts: parts => parts with { Features = new(_features) });
-        _sam.Server.Kinds = _sam.Server.Kinds with { Own = StateKind.Application };
-        _leader = new LeaderFixture(_sam);
-        _leader.Applies();
-        _comparisons = new ReplicaComparisons(
-            _sam.Server, _sam.Members, _leader.Followers, _leader.Keeper.Replica, _leader.Installs,
-            new DigestLog(_sam.Server, _leader.Proposals, _leader.Applier));
-    }
+    public DigestLogTests() => Leads(new Tally());
 
     [Fact]
     public void A_digest_that_a_majority_has_is_logged_with_the_results()
@@ -73,7 +63,7 @@ public sealed class DigestLogTests
         Compares(Canonical, ofOthers: Canonical);
         Assert.Empty(Logged());
 
-        CommitsEntry();
+        _leader.CommitsEntry();
         Compares(Canonical, ofOthers: Canonical);
         Assert.Equal(At(4), Assert.Single(Logged()).Of.Index);
     }
@@ -85,7 +75,7 @@ public sealed class DigestLogTests
         Compares(OfBytes, ofOthers: OfBytes);
         Assert.Equal(LoggedDigest.NoState, Assert.Single(Logged()).Hash);
 
-        CommitsEntry();
+        _leader.CommitsEntry();
         Compares(OfBytes, ofOthers: OfBytes);
 
         Assert.Empty(Logged());
@@ -114,7 +104,7 @@ public sealed class DigestLogTests
         _sam.Machine.HearsNothing();
         Assert.Equal(LoggedDigest.NoState, Assert.Single(Logged()).Format);
 
-        CommitsEntry();
+        _leader.CommitsEntry();
         HasResultAt(4);
         _comparisons.Beat();
         Assert.Empty(Logged());
@@ -131,20 +121,86 @@ public sealed class DigestLogTests
         Assert.Empty(Logged());
     }
 
-    private void HasResultAt(int index) => _features.Results.Add(
-        new CommittedCommand { Index = At(index), Time = DateTimeOffset.UnixEpoch.AddSeconds(index) },
+    [Fact]
+    public void A_single_server_never_logs_a_digest_that_its_next_start_could_not_afford()
+    {
+        Leads(new WithoutDigest());
+        Compares(Canonical, ofOthers: Canonical);
+        Assert.Equal(Canonical.Hash, Assert.Single(Logged()).Hash);
+        _leader.CommitsEntry();
+        IsAlone();
+        HasResultAt(4);
+
+        _comparisons.Request(this, _ => { });
+        ComparesAlone(Canonical);
+
+        Assert.Equal(LoggedDigest.NoState, Assert.Single(Logged()).Hash);
+    }
+
+    [Fact]
+    public void A_single_server_logs_its_first_results_without_waiting_for_another_interval()
+    {
+        Leads(new WithoutDigest());
+        IsAlone();
+        BeatsAfterInterval();
+        HasResultAt(2);
+
+        _comparisons.Beat();
+
+        Assert.Single(Logged());
+        _sam.Machine.HearsNothing();
+    }
+
+    [Fact]
+    public void A_digest_fits_into_a_message()
+    {
+        Leads(new Tally(), appendBytesMax: 10 * LoggedDigest.ResultBytes);
+        for (var second = 1; second <= 20; second++) HasResultAt(2, second);
+
+        Compares(Canonical, ofOthers: Canonical);
+
+        Assert.Equal(10, Assert.Single(Logged()).Results.Count);
+    }
+
+    [Fact]
+    public void A_digest_of_an_entry_that_has_left_the_log_is_dropped()
+    {
+        var log = new DigestLog(_sam.Server, _leader.Proposals, _leader.Applier);
+        _leader.TakesSnapshot(Snapshot(2, 5));
+        _leader.Keeper.CompactTo(At(2));
+
+        log.OnConfirmed(At(1), Canonical, isAlone: false);
+        log.OnConfirmed(At(2), Canonical, isAlone: false);
+
+        Assert.Empty(Logged());
+    }
+
+    [MemberNotNull(nameof(_features), nameof(_sam), nameof(_leader), nameof(_comparisons))]
+    private void Leads(IStateMachine machine, int appendBytesMax = 60 * 1024)
+    {
+        _features = new MachineFeatures(machine);
+        _sam = new ServerFixture(
+            log: [5, 5], commit: 2, settings => settings with { AppendBytesMax = appendBytesMax },
+            parts => parts with { Features = new(_features) });
+        _sam.Server.Kinds = _sam.Server.Kinds with { Own = StateKind.Application };
+        _leader = new LeaderFixture(_sam);
+        _leader.Applies();
+        _comparisons = new ReplicaComparisons(
+            _sam.Server, _sam.Members, _leader.Followers, _leader.Keeper.Replica, _leader.Installs,
+            new DigestLog(_sam.Server, _leader.Proposals, _leader.Applier));
+    }
+
+    private void HasResultAt(int index, int second = 0) => _features.Results.Add(
+        new CommittedCommand
+        {
+            Index = At(index), Time = DateTimeOffset.UnixEpoch.AddSeconds(index + second),
+        },
         7L, typeof(long));
 
     private void IsAlone()
     {
         _sam.Members.OnAppended(LogSlice.Of(OfMembers(1, 5, Members("sam"))));
         _leader.Followers.Update(_sam.Members, At(2), _sam.MonotonicClock);
-    }
-
-    private void CommitsEntry()
-    {
-        _leader.Proposals.Add(new(_sam.Cora, Batch: 0, EntryKind.NoOp, default));
-        _leader.CommitsProposals();
     }
 
     private void BeatsAfterInterval()
@@ -174,4 +230,16 @@ public sealed class DigestLogTests
 
     private LoggedDigest[] Logged() =>
         [.. _leader.CommitsProposals().Select(entry => LoggedDigest.Decode(entry.Payload.Span)!)];
+
+    /// <summary>Hides the digest of a machine, as a state on disk does.</summary>
+    private sealed class WithoutDigest : IStateMachine
+    {
+        public ReadOnlyMemory<byte> Apply(in CommittedCommand command) => default;
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => default;
+
+        public ISnapshotSource CaptureSnapshot() => throw new NotSupportedException();
+
+        public void Restore(Stream snapshot) => throw new NotSupportedException();
+    }
 }

@@ -74,7 +74,8 @@ public sealed class LostFilesTests
         Assert.Null(Receives(SegmentAtStop));
 
         var failure = new ReadFailure(ReadFailureKind.Missing, "it is gone");
-        Assert.Equal(new FindSegment(1, failure, Drops: true) { IsUrgent = true }, _sam.Log.Hears<FindSegment>());
+        Assert.Equal(
+            new FindSegment(1, failure, Drops: true) { IsUrgent = true }, _sam.Log.Hears<FindSegment>());
         Assert.Matches("It tries to replace the file first", _files.Problem);
         _watch.HearsNothing();
     }
@@ -97,7 +98,8 @@ public sealed class LostFilesTests
         HasSnapshot();
         var missing = OfSnapshot with { IsStopping = true, IsGone = isGone };
 
-        Assert.Equal(isGone ? ReadFailureKind.Missing : ReadFailureKind.Damaged, Receives(missing)!.Failure.Kind);
+        Assert.Equal(
+            isGone ? ReadFailureKind.Missing : ReadFailureKind.Damaged, Receives(missing)!.Failure.Kind);
         _watch.HearsNothing();
 
         Assert.Null(Receives(missing));

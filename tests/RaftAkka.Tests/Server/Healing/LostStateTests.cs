@@ -7,7 +7,7 @@ using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Healing;
 
-/// <summary>Whether a server whose log begins after entry 5 starts without the snapshot of that entry.</summary>
+/// <summary>Whether a server whose log begins after entry 5 starts without its snapshot.</summary>
 public sealed class LostStateTests
 {
     private static readonly RaftNodeSettings OfThree = new ServerFixture().Server.Settings;

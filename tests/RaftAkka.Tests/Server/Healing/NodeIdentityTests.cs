@@ -109,6 +109,16 @@ public sealed class NodeIdentityTests
     }
 
     [Fact]
+    public void A_node_that_has_run_for_days_without_a_repair_starts_at_once_and_still_counts_repairs()
+    {
+        Assert.Equal(TimeSpan.Zero, NextStart(minute: 10_000).RejoinsAfter);
+
+        for (var repair = 0; repair < 20; repair++) _node.Change(Repair, TimeSpan.FromMinutes(10_000));
+
+        Assert.Equal(TimeSpan.FromMinutes(10_010), NextStart(minute: 10_000).RejoinsAfter);
+    }
+
+    [Fact]
     public void A_restart_on_the_same_disk_is_no_repair()
     {
         for (var start = 0; start < 20; start++) _node.Change(Repair with { NewDisk = null }, TimeSpan.Zero);

@@ -1,4 +1,6 @@
+using RaftAkka.KeyValue;
 using RaftAkka.Log;
+using RaftAkka.Machine;
 using RaftAkka.Server.State;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
@@ -102,6 +104,76 @@ public sealed class RejoinTests : ServerStory
         Wait(3000);
 
         Assert.Empty(Bea.HearsAll().OfType<AskToJoin>());
+
+        Ann.Refuses(term: 5, SamsDisk);
+        Assert.NotEmpty(Bea.HearsAll().OfType<AskToJoin>());
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_server_that_counts_as_refused_keeps_asking_unless_it_has_no_place(bool hasSeat)
+    {
+        OpensAsMemberOn(SamsDisk);
+        Ann.Beats(term: 5, Id(1, 5));
+        Ann.Refuses(term: 5, SamsDisk);
+
+        // The leader may not have committed the finding yet.
+        HearsFromLeader(hasSeat ? SeatOn(SamsDisk) : null);
+        Bea.HearsAll();
+        Wait(3000);
+
+        Assert.Equal(hasSeat, Bea.HearsAll().OfType<AskToJoin>().Any());
+    }
+
+    [Fact]
+    public void An_answer_before_the_log_is_read_changes_nothing()
+    {
+        Starts();
+
+        HearsFromLeader(seat: null);
+
+        Assert.Equal(3, Status().View.Members.Count);
+    }
+
+    [Fact]
+    public void An_empty_server_stops_if_the_cluster_runs_another_kind_of_machine()
+    {
+        Features = new MachineFeatures(new KeyValueMachine());
+        Ann.Kinds = new KindReport(StateKind.Application, StateKind.Application);
+        Opens();
+
+        Ann.Says(new JoinAnswer(Ann.Header(5), Standing.Leads, At(4), With(seat: null)));
+
+        StoppedBecause("'store'", "'application'");
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void An_empty_server_accepts_entries_from_an_unlisted_leader_only_as_a_member(bool isMember)
+    {
+        Settings = Settings with { Joins = true };
+        Opens();
+        Wait(2000);
+        var listed = With(isMember ? SeatOn(SamsDisk) : null).Members;
+        var members = Configuration.Of([.. listed, new Member(Tim.Id, Tim.Address)]);
+        Ann.Says(new JoinAnswer(Ann.Header(5), Standing.KnowsCluster, At(4), members)
+        {
+            Seat = isMember ? Sam : (ServerId?)null,
+        });
+
+        Tim.Appends(term: 5, Id(0, 0), Entries(1, 5));
+
+        Assert.Equal(At(isMember ? 1 : 0), Indexes().Last);
+    }
+
+    [Fact]
+    public void A_member_does_not_forget_its_members_because_an_answer_has_newer_ones()
+    {
+        OpensAsMemberOn(SamsDisk);
+        Ann.Refuses(term: 5, SamsDisk);
+
+        HearsFromLeader(SeatOn(SamsDisk));
+
+        Cora.Says(new InitCluster(Cluster, Group));
+        Assert.Matches("its members are .*sam", Cora.Hears<InitAnswer>().Facts);
     }
 
     [Theory, InlineData(true), InlineData(false)]

@@ -90,9 +90,10 @@ public sealed class RepairStreamTests
         _sam.Streams.HearsNothing();
 
         _stream.OnFilesDeclined(_bea);
-        _stream.Stop();
+        _stream.Advance();
 
-        Assert.Equal([new StopSending(Bea)], _sam.Streams.HearsAll());
+        _sam.Streams.Hears<StopSending>();
+        _sam.Streams.Hears<SendSnapshot>();
     }
 
     [Fact]

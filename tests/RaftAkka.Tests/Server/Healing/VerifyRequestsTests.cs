@@ -35,9 +35,11 @@ public sealed class VerifyRequestsTests
 
         Compares(ann: "a", bea: "b");
 
+        var answer = _sam.Cora.Hears<ReplicasVerified>();
         Assert.Equal(
             [ReplicaState.Equal, ReplicaState.Outvoted, ReplicaState.Equal],
-            _sam.Cora.Hears<ReplicasVerified>().Comparison.Servers.Select(server => server.State));
+            answer.Comparison.Servers.Select(server => server.State));
+        Assert.Empty(answer.Problem);
     }
 
     [Theory]
@@ -63,7 +65,10 @@ public sealed class VerifyRequestsTests
         RepairsBea();
         _leader.Hears(Bea, report => report with { Applied = At(2) });
         _requests.Beat();
+        _requests.Beat();
         _sam.Cora.HearsNothing();
+        Assert.Null(_requests.Stream);
+        Assert.Single(_sam.SentTo(Bea).OfType<DigestVerdict>());
 
         Compares(ann: "a", bea: hashAfter);
 
@@ -128,6 +133,92 @@ public sealed class VerifyRequestsTests
         Compares(ann: "b", bea: "b");
 
         _sam.Cora.HearsNothing();
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_repair_needs_force_if_the_leaders_state_or_the_followers_is_in_dispute(bool isLeaders)
+    {
+        if (isLeaders) _leader.GetsVerdict(ReplicaState.Differs);
+        _sam.Members.OnAppended(LogSlice.Of(OfMembers(1, 5, Members("ann bea cid sam tim"))));
+        _leader.Followers.Update(_sam.Members, At(1), _sam.MonotonicClock);
+        Passes(0);
+        Asks(repair: Bea);
+
+        // Without a majority, a digest is only compared with those of its format.
+        Digest Of(string format, string hash) => new() { Format = format, Hash = hash };
+        if (isLeaders) Compares(Of("1", "a"), Of("2", "b"), Of("2", "c"), Of("2", "b"), Of("2", "b"));
+        else Compares(Of("1", "a"), Of("1", "a"), Of("2", "b"), Of("2", "c"), Of("3", "d"));
+
+        Assert.Matches("do not prove which state is right", _sam.Cora.Hears<ReplicasVerified>().Problem);
+    }
+
+    [Fact]
+    public void A_repair_that_nobody_awaits_continues_while_its_follower_answers()
+    {
+        RepairsBea();
+        _sam.Pass(9999);
+
+        _requests.Beat();
+
+        Assert.NotNull(_requests.Stream);
+    }
+
+    [Fact]
+    public void A_new_leader_compares_only_after_its_first_commit()
+    {
+        var sam = new ServerFixture(log: [4], commit: 1);
+        var leader = new LeaderFixture(sam);
+        var comparisons = new ReplicaComparisons(
+            sam.Server, sam.Members, leader.Followers, leader.Keeper.Replica, leader.Installs,
+            new DigestLog(sam.Server, leader.Proposals, leader.Applier));
+        leader.Hears(Ann);
+
+        comparisons.Request(this, _ => { });
+        comparisons.Beat();
+
+        Assert.Empty(sam.SentTo(Ann));
+    }
+
+    [Fact]
+    public void A_request_during_a_comparison_is_answered_by_the_next()
+    {
+        Asks(repair: null);
+        Compares(ann: "a", bea: "a");
+        _sam.Cora.HearsAll();
+        _comparisons.Request(this, _ => { });
+        _comparisons.Beat();
+
+        Asks(repair: null);
+        Compares(ann: "a", bea: "a");
+        _sam.Cora.HearsNothing();
+
+        Compares(ann: "a", bea: "a");
+        _sam.Cora.Hears<ReplicasVerified>();
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Only_an_incomplete_comparison_is_repeated_before_the_interval_ends(bool isComplete)
+    {
+        Asks(repair: null);
+        Compares(ann: "a", bea: "a");
+        Passes(30_000);
+        Compares(ann: "a", bea: isComplete ? "a" : null);
+
+        Passes(1000);
+        _comparisons.Beat();
+
+        Assert.Equal(!isComplete, _sam.SentTo(Ann).OfType<AskDigest>().Any());
+    }
+
+    [Fact]
+    public void A_follower_that_is_removed_during_a_comparison_does_not_hold_it_up()
+    {
+        _leader.Followers.Drop(_leader.ProgressOf(Bea));
+        Asks(repair: null);
+
+        Compares(ann: "a", bea: null);
+
+        Assert.Equal(3, _sam.Cora.Hears<ReplicasVerified>().Comparison.Servers.Count);
     }
 
     [Fact]
@@ -225,7 +316,8 @@ public sealed class VerifyRequestsTests
 
         foreach (var peer in _sam.Members.Others)
             _comparisons.OnReply(new DigestReply(
-                _leader.HeaderOf(peer) with { Term = new Term(term) }, ask.Round + rounds, new() { Hash = "b" }));
+                _leader.HeaderOf(peer) with { Term = new Term(term) }, ask.Round + rounds,
+                new() { Hash = "b" }));
         _comparisons.Beat();
 
         Assert.False(_leader.Keeper.Replica.IsOutvoted);
@@ -269,8 +361,7 @@ public sealed class VerifyRequestsTests
             Compares(ann: "a", bea: null);
             _comparisons.Beat();
             Assert.Empty(_sam.SentTo(Ann).OfType<AskDigest>());
-            _sam.Pass(500);
-            foreach (var peer in _sam.Members.Others) _leader.Hears(peer);
+            Passes(500);
         }
 
         _sam.Cora.Hears<ReplicasVerified>();
@@ -302,16 +393,25 @@ public sealed class VerifyRequestsTests
         Assert.NotNull(_requests.Stream);
     }
 
+    private void Passes(int milliseconds)
+    {
+        _sam.Pass(milliseconds);
+        foreach (var peer in _sam.Members.Others) _leader.Hears(peer);
+    }
+
     /// <param name="ann">The hash of Ann's state.</param>
     /// <param name="bea">The hash of Bea's state; null if she lags.</param>
-    private void Compares(string ann, string? bea)
+    private void Compares(string ann, string? bea) => Compares(
+        new Digest { Hash = "a" }, new Digest { Hash = ann },
+        bea is null ? Digest.NotNow("it lags") : new Digest { Hash = bea });
+
+    private void Compares(Digest own, params Digest[] ofOthers)
     {
         _comparisons.Beat();
         var ask = Assert.Single(_sam.SentTo(Ann).OfType<AskDigest>());
-        _leader.Keeper.Replica.OnComputed(new DigestComputed(ask, new Digest { Hash = "a" }));
-        _comparisons.OnReply(new DigestReply(_leader.HeaderOf(Ann), ask.Round, new Digest { Hash = ann }));
-        var ofBea = bea is null ? Digest.NotNow("it lags") : new Digest { Hash = bea };
-        _comparisons.OnReply(new DigestReply(_leader.HeaderOf(Bea), ask.Round, ofBea));
+        _leader.Keeper.Replica.OnComputed(new DigestComputed(ask, own));
+        foreach (var (peer, digest) in _sam.Members.Others.Zip(ofOthers))
+            _comparisons.OnReply(new DigestReply(_leader.HeaderOf(peer), ask.Round, digest));
         _comparisons.Beat();
     }
 }

@@ -19,4 +19,17 @@ public sealed class ReplicaComparisonsTests : ServerStory
         Assert.Contains(Ann.HearsAll(), message => message is AskDigest { Index.Value: 1 });
         Disk.HearsNothing();
     }
+
+    [Fact]
+    public void A_leader_repairs_a_follower_that_has_lost_its_state()
+    {
+        LeadsInHarmony(term: 5);
+        var lost = new AppendAccepted(Ann.Header(5), At(1), default)
+        {
+            Replica = ReplicaState.Outvoted, Need = RepairNeed.Lost,
+        };
+
+        EventFilter.Warning(contains: "repairing the state of ann")
+            .ExpectOne(() => ForBeats(2, () => Ann.Says(lost)));
+    }
 }

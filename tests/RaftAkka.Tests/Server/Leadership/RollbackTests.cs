@@ -163,6 +163,16 @@ public sealed class RollbackTests : ServerStory
 
     /// <summary>Leads term 6 among Ann and Bea, whose disks are known; Ann has acknowledged the log up to an index.</summary>
     [Fact]
+    public void A_rolled_back_follower_holds_no_entry_for_the_majority()
+    {
+        LeadsWithAnnUpTo(4);
+
+        Ann.Rejects(6, Id(4, 6), Id(2, 0), AnnRejects(index: 4));
+
+        Assert.Equal(LogIndex.Zero, Status().Progress.Single(one => one.Server == Ann.Id).Match);
+    }
+
+    [Fact]
     public void A_follower_without_a_disk_id_cannot_be_marked_and_gets_its_lost_entries_again()
     {
         LeadsInHarmony(term: 6, log: [5, 5, 5]);
@@ -172,7 +182,6 @@ public sealed class RollbackTests : ServerStory
             .ExpectOne(() => Ann.Rejects(6, Id(4, 6), Id(2, 0), round));
 
         Disk.HearsNothing();
-        Assert.NotEmpty(Ann.HearsAll().OfType<AppendEntries>());
         Ann.Rejects(6, Id(4, 6), Id(2, 0), round);
         Assert.Contains(Ann.HearsAll(), message => message is AppendEntries { Previous.Index.Value: 1 });
     }

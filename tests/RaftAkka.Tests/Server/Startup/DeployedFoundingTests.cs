@@ -1,5 +1,6 @@
 using System.Globalization;
 using RaftAkka.Server.State;
+using RaftAkka.Settings;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
@@ -89,6 +90,46 @@ public sealed class DeployedFoundingTests : ServerStory
         Wait(2000);
 
         Assert.Equal(hasPermit, Ann.HearsAll().OfType<RequestPreVote>().Any());
+    }
+
+    [Fact]
+    public void The_servers_of_an_application_leave_its_permit_to_the_application()
+    {
+        Settings = Settings with
+        {
+            Servers = [Ann.Address, Bea.Address, "sam:4053"], Founder = FounderKind.Application,
+        };
+        PermitsFor(TimeSpan.FromDays(1));
+        Follows(term: 0, servers: 1);
+        Ann.Says(IsEmpty(Ann));
+        Bea.Says(IsEmpty(Bea));
+
+        Wait(2000);
+
+        Assert.Empty(Ann.HearsAll().OfType<RequestPreVote>());
+        Assert.Matches("start all of its servers, which then", Assert.Single(Status().Problems));
+    }
+
+    [Fact]
+    public void An_invited_founder_campaigns_without_a_permit()
+    {
+        Settings = Settings with { Servers = [Ann.Address, Bea.Address, "sam:4053"] };
+        Follows(term: 0, servers: 1);
+
+        Ann.Says(IsEmpty(Ann) with { Standing = Standing.Founds, Members = Members("ann bea sam") });
+        Wait(2000);
+
+        Assert.NotEmpty(Ann.HearsAll().OfType<RequestPreVote>());
+    }
+
+    [Fact]
+    public void A_single_server_without_discovery_campaigns_at_once()
+    {
+        NextStart = new ServerStart();
+
+        Follows(term: 0, servers: 1);
+
+        Assert.Equal((ServerRole.Candidate, 1), Role());
     }
 
     private static JoinAnswer IsEmpty(Peer peer) =>

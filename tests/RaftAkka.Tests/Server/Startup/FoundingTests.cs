@@ -1,3 +1,4 @@
+using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
@@ -165,7 +166,8 @@ public sealed class FoundingTests : ServerStory
     public void A_server_that_is_meant_to_join_founds_nothing_and_takes_no_list()
     {
         Settings = Settings with { Joins = true };
-        HasListened(ofBea: IsEmpty(Bea) with { Standing = Standing.Founds, Members = Members("ann bea sam") });
+        HasListened(
+            ofBea: IsEmpty(Bea) with { Standing = Standing.Founds, Members = Members("ann bea sam") });
 
         AssertInit(InitOutcome.Refused, "raft.join");
         Assert.True(OwnAnswer().Members.IsEmpty);
@@ -257,6 +259,45 @@ public sealed class FoundingTests : ServerStory
         AssertInit(InitOutcome.Refused, "a server of an existing cluster");
     }
 
+    [Fact]
+    public void A_list_in_the_settings_is_founded_as_it_is_whatever_the_servers_answer()
+    {
+        Settings = Settings with { Servers = [] };
+        Follows(term: 0);
+        Wait(2000);
+        Ann.Says(IsEmpty(Ann));
+        Bea.Says(IsEmpty(Bea) with { IsSpare = true });
+
+        AssertInit(InitOutcome.Founding, "bea");
+    }
+
+    [Fact]
+    public void A_message_of_a_cluster_that_comes_before_discovery_lets_init_wait()
+    {
+        NextStart = new() { Discover = () => new TaskCompletionSource<IReadOnlyList<string>>().Task };
+        StartsEmpty();
+
+        TimWritesFor(Cluster, Group);
+
+        AssertInit(InitOutcome.Waiting, "has heard from an existing cluster");
+    }
+
+    [Fact]
+    public void An_empty_server_that_knows_nobody_asks_the_server_that_has_written_to_it()
+    {
+        Settings = Settings with { Servers = [] };
+        NextStart = new() { Discover = () => Task.FromResult<IReadOnlyList<string>>([]) };
+        Tim.Address = "far:4053";
+        StartsEmpty();
+        var header = Tim.Header(5) with { Founding = new FoundingId(77) };
+
+        Server.Tell(new RequestPreVote(header, new Term(6), Id(4, 5)), new RemoteSender("far", 4053));
+        Wait(5000);
+
+        Assert.Contains(Tim.HearsAll(), message => message is AskToJoin { IsPrompted: true });
+        AssertInit(InitOutcome.Refused, "heard from far:4053");
+    }
+
     private void TimWritesFor(ClusterId cluster, GroupName group) => Tim.Says(new RequestPreVote(
         Tim.Header(5) with { Cluster = cluster, Group = group, Founding = new FoundingId(77) },
         new Term(6), Id(4, 5)));
@@ -288,5 +329,14 @@ public sealed class FoundingTests : ServerStory
         var answer = Cora.Hears<InitAnswer>();
         Assert.Contains(facts, answer.Facts, StringComparison.Ordinal);
         Assert.Equal(outcome, answer.Outcome);
+    }
+
+    private sealed class RemoteSender(string host, int port) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } =
+            new RootActorPath(new Address("akka.tcp", "raftakka", host, port)) / "server";
+
+        public override IActorRefProvider Provider =>
+            throw new NotSupportedException("it is in no actor system");
     }
 }

@@ -186,7 +186,8 @@ public sealed class StartBesideBackupsTests : ServerStory
         else AssertInit(InitOutcome.Waiting, "has no restorable backup");
     }
 
-    [Theory, InlineData(true, "other, but none of group raft"), InlineData(false, "raft, but none of group other")]
+    [Theory]
+    [InlineData(true, "other, but none of group raft"), InlineData(false, "raft, but none of group other")]
     public void A_target_that_lacks_one_of_two_groups_starts_neither(bool lacksOwn, string groups)
     {
         Settings = Settings with { Siblings = [SiblingGroup.Of(Settings with { Group = new("other") })] };
@@ -248,15 +249,71 @@ public sealed class StartBesideBackupsTests : ServerStory
         Assert.False(HasCampaigned());
     }
 
-    [Fact]
-    public void A_restore_overrides_raft_join()
+    [Theory, InlineData(true), InlineData(false)]
+    public void Only_a_restore_from_a_target_overrides_raft_join(bool hasNote)
     {
         Settings = Settings with { Servers = [], Joins = true };
+        NextStart = NextStart with { Backups = null };
 
-        StartsRestored(Note with { Predecessor = FoundingId.None }, servers: 3);
+        StartsRestored(hasNote ? Note with { Predecessor = FoundingId.None } : null, servers: 3);
+        Passes(seconds: 2);
+
+        Assert.Equal(hasNote, Ann.HearsAll().OfType<RequestPreVote>().Any());
+        Assert.Equal(!hasNote, Problems.Contains("data without members", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_restored_server_that_finds_the_others_in_dns_waits_for_init()
+    {
+        Settings = Settings with { Servers = ["dns:raft.example:4053"] };
+        StartsRestored(Note with { Predecessor = FoundingId.None });
+
+        Passes(seconds: 3);
+
+        Assert.False(HasCampaigned());
+    }
+
+    [Fact]
+    public void A_restored_server_accepts_init_while_it_marks_the_target()
+    {
+        StartsRestored(Note);
+        Passes(seconds: 3);
+
+        AssertInit(InitOutcome.Founding, "sam tim");
+    }
+
+    [Fact]
+    public void A_log_without_a_disk_id_belongs_to_a_cluster_that_the_backups_do_not_hold_up()
+    {
+        Settings = Settings with { Servers = [] };
+
+        Follows(term: 1, log: [1]);
         Passes(seconds: 2);
 
         Assert.Contains(Ann.HearsAll(), message => message is RequestPreVote);
+    }
+
+    [Theory, InlineData("127.0.0.1:4051"), InlineData(Addresses.Placeholder)]
+    public void A_server_that_no_operator_can_reach_fails_its_start_instead_of_waiting(string address)
+    {
+        var sam = new ServerFixture(
+            change: settings => settings with { Members = [new(Sam, address)], BackupTarget = "backups" },
+            changeParts: parts => parts with { Start = NextStart });
+        var empty = Disk.Opened(term: 0, vote: null, LogSlice.Empty, cached: 0) with { Disk = SamsDisk };
+
+        var failure = Assert.Throws<InvalidOperationException>(() => new RoleFixture(sam, empty));
+
+        Assert.Matches("backups has backups", failure.Message);
+    }
+
+    [Fact]
+    public void An_empty_target_and_a_restore_are_each_logged_once()
+    {
+        _target.HasNoBackups();
+        EventFilter.Warning(contains: "there is nothing to restore").ExpectOne(StartsEmpty);
+
+        _target.HasBackupsOf(5);
+        EventFilter.Warning(contains: "It has restored entry 5.").ExpectOne(() => Passes(seconds: 10));
     }
 
     [Fact]
