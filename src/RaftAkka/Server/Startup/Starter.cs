@@ -76,8 +76,7 @@ internal sealed class Starter
         News = Founding.News,
         HasListened = Founding.HasListened,
         HasList = !_members.Current.IsEmpty,
-        LacksPermit = Log == OwnLog.Empty && _server.Settings.Servers.Count == 0 && !Founding.IsTold
-            && !HasPermit,
+        LacksPermit = _server.Settings.Servers.Count == 0 && !Founding.IsTold && !HasPermit,
         Answers = _survey.Discovered?.Select(_survey.AnswerOf).ToArray(),
         HearsOldCluster = OldCluster.Sender is not null,
         MustTellTarget = _notice?.IsDue == true,
