@@ -5,7 +5,8 @@ using RaftAkka.AkkaInternals;
 namespace RaftAkka.Dispatch;
 
 /// <summary>
-/// Creates a <see cref="BlockingPinnedDispatcher"/> for each actor that uses it; named in <c>reference.conf</c>.
+/// Creates a <see cref="BlockingPinnedDispatcher"/> for each actor that uses it; named in
+/// <c>reference.conf</c>.
 /// </summary>
 internal sealed class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : MessageDispatcherConfigurator(config, prerequisites)

@@ -59,7 +59,7 @@ internal sealed class SimulatedClient
     public void Call(ClientCallKind kind, byte[] body, TimeSpan timeout, Action<ReadOnlyMemory<byte>?, Exception?> answered) =>
         Call(new ClientCall(kind, body, timeout), answered);
 
-    /// <summary>Starts a call that the caller has created, such as a query with a given consistency.</summary>
+    /// <summary>Starts a call that the caller has created, such as a stale query.</summary>
     public void Call(ClientCall call, Action<ReadOnlyMemory<byte>?, Exception?> answered)
     {
         _waiting.Add(new Waiting(call, answered));

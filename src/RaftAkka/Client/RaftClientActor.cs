@@ -155,7 +155,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             if (!_submissions.TryTake(out var request)) return;
 
             if (request is ClientCall call) Accept(call, now);
-            else OnRequest(request);   // Not via Self.Tell: if the actor stopped first, the request would hang.
+            else OnRequest(request);   // Self.Tell could lose it in a stop.
         }
 
         Self.Tell(RequestsSubmitted.Instance);

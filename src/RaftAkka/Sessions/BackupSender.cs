@@ -147,7 +147,8 @@ internal sealed class BackupSender : UntypedActor
     {
         if (next.Offset < _acknowledged || next.Offset > _next) return;   // Late or invalid.
 
-        if (next.Offset > _acknowledged) _lastProgress = Now;   // Or repeated requests could hold the snapshot forever.
+        // Or repeated requests could hold the snapshot forever.
+        if (next.Offset > _acknowledged) _lastProgress = Now;
         if (next.Offset == sent.Bytes)
         {
             Context.Stop(Self);

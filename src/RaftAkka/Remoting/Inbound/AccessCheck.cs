@@ -103,7 +103,8 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
             var missing = limited.MissingFor(required, command.Body.Span);
             if (missing == Roles.None || denied.Count == WireLimits.CausesMax) continue;
             if (lacking == Roles.None) lacking = missing;
-            if (missing == lacking) denied.Add(command.Sequence);   // One role per denial; the rest are resent.
+            // One role per denial; the rest are resent.
+            if (missing == lacking) denied.Add(command.Sequence);
         }
 
         return denied.Count == 0 ? null : new RequestDenied(batch.Number, limited.Explain(lacking)) { Causes = denied };

@@ -262,7 +262,8 @@ internal sealed partial class TcpConnection
     {
         lock (_gate)
         {
-            if (_isClosed) return false;   // Close has already released its slot in the limit of pending handshakes.
+            // Close has already released its slot in the limit of pending handshakes.
+            if (_isClosed) return false;
             _hasHandshake = true;
         }
 
