@@ -114,7 +114,7 @@ test('A double click on Place order places one order', async () => {
   assert.equal(commands.length, 1);
 });
 
-for (const fault of ['break', 503, 504])
+for (const fault of ['break', 500, 503, 504, 524])
   test(`An unknown outcome is called unknown, and is retried with its key after a reload: ${fault}`, async () => {
     outage = fault;
     await tab.fill('[name=order]', 'pears');
