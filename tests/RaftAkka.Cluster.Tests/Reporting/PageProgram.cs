@@ -98,6 +98,9 @@ internal static class PageProgram
             case "stop 0" or "stop 1" or "stop 2":
                 await shop.StopAsync(line[^1] - '0');
                 break;
+            case "crash 1":
+                await shop.CrashAsync(1);
+                break;
             case "start 1":
                 await shop.StartAsync(1);
                 break;

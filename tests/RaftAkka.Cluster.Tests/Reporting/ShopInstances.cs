@@ -71,6 +71,15 @@ internal sealed class ShopInstances(string folder, int servers) : IAsyncDisposab
         await application.DisposeAsync();
     }
 
+    /// <summary>Ends an instance without letting it leave the Akka cluster.</summary>
+    public async Task CrashAsync(int number)
+    {
+        var system = (ExtendedActorSystem)SystemOf(number);
+        system.Abort();
+        await system.WhenTerminated;
+        await StopAsync(number);
+    }
+
     /// <summary>The header <c>user</c> names the customer.</summary>
     public async Task PlaceAsync(string order, string customer, string note = "")
     {

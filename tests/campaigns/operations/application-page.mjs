@@ -144,6 +144,11 @@ test('A missing instance keeps its row, is one problem, and its view is not curr
   assert.deepEqual(await tab.textsOf('#picture .problem'), ['no answer']);
   assert.deepEqual(await tab.textsOf('tr.silent [data-title=Disk]'), ['unknown']);
 
+  // A browser opens at most six connections to one host.
+  const address = await tab.evaluate('location.href');
+  while (tabs.length < 8) await (await newTab(address)).expect('can take no more failures');
+  for (const other of tabs.splice(1)) await other.close();
+
   // Its Raft server answers before the instance is ready.
   await tab.open(page);
   await tab.expect('2 of 3 ready');
@@ -154,6 +159,19 @@ test('A missing instance keeps its row, is one problem, and its view is not curr
   await plant('start 1');
   await tab.expect('3 of 3 ready', 'No problems.');
   assert.deepEqual(await tab.evaluate('errors'), []);
+});
+
+test('An instance that dies without leaving the cluster keeps its row, and its view is not current', async () => {
+  await startInstances(3);
+  await tab.waitFor(async () => `${await tab.textsOf('#views [data-title=State]')}` === 'current,current,current');
+
+  await plant('crash 1');
+
+  await tab.expect('2 of 3 ready');
+  assert.deepEqual(await tab.textsOf('#views .silent [data-title=State]'), ['silent']);
+  await expectTitles(/^The server [\d.-]+ does not answer$/);
+  await tab.look('application-crashed');
+  await tab.expect('2 of 3 ready', 'missing: 1');
 });
 
 test('Many failing messages are one entry whose count agrees with its list and the tile', async () => {
@@ -201,12 +219,15 @@ test('A lost quorum is one entry, which blames no handler', async () => {
   await startInstances(3);
   await plant('handler');
   await tab.expect("A handler of 'customer' hangs");
+  await lookUp('customer', 'cy');
+  await tab.waitFor(async () => /hangs/.test(await tab.textsOf('#lookup-problems')));
 
   await plant('stop 1', 'stop 2');
 
   // The last server keeps its own entry, which could name the cause, such as a doubtful log.
   await expectTitles(/^No quorum of the journal or the leases answers(\|The server [\d.-]+ does not answer){2}(\|The server [\d.-]+ has a problem)?$/);
   await tab.expect('1 of 3 servers answer');
+  assert.equal((await tab.textsOf('#lookup-problems')).join(''), '');
   await tab.look('application-no-quorum');
 });
 

@@ -33,10 +33,14 @@ export class Lookup {
     });
   }
 
-  /** Takes the names of the classes of aggregates, and the problems, from an overview. */
-  offer({ aggregates: names = [], findings }) {
+  /** Takes the problems that the page lists, so that the lookup never blames another cause. */
+  setFindings(findings) {
     this.#findings = findings;
     this.#showProblems();
+  }
+
+  /** Takes the names of the classes of aggregates from an overview. */
+  offer({ aggregates: names = [] }) {
     this.#offerNames(names);
     if (names.length === 0 || !find('lookup').hidden) return;
 

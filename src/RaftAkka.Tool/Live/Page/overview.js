@@ -14,7 +14,7 @@ export class Overview {
   #onChange;
   #last = null;
   #failure = null;
-  #lookup = new Lookup();
+  lookup = new Lookup();
   #instances = new Table(find('instances'), [
     ['Instance', instance => instance.name, { note: instance => instance.isSelf ? 'serves this page' : '' }],
     ['State', instance => instance.state, { level: levelOf }],
@@ -94,7 +94,7 @@ export class Overview {
 
   #show(overview) {
     this.#last = overview;
-    this.#lookup.offer(overview);
+    this.lookup.offer(overview);
     setText(find('limits'), overview.journal?.limits.join(' ') ?? '');
     const panels = [
       ['instances', this.#instances, overview.instances],

@@ -90,7 +90,9 @@ function showState() {
   const groups = !cluster ? [] : cluster.groups.length > 0 ? cluster.groups : [cluster];
   const outages = overview.isShown ? groups.filter(group => group.hasQuorum === false) : [];
   const all = [...groups.flatMap(group => group.findings), ...isCurrent ? overview.findings : overview.lastFindings];
-  const problems = findings.draw(outages.length > 0 ? withOutage(all, outages) : all);
+  const listed = outages.length > 0 ? withOutage(all, outages) : all;
+  const problems = findings.draw(listed);
+  overview.lookup.setFindings(listed);
   overview.showTiles(groups[0], all.some(({ key }) => key === 'backup'));
   find('raft').hidden = !cluster || (!overview.isShown && cluster.groups.length === 0);
   if (!cluster || !isCurrent) return;
