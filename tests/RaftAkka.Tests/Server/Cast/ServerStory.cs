@@ -129,6 +129,17 @@ public abstract class ServerStory : StillTestKit
         Assert.Empty(_failures);
     }
 
+    /// <summary>Asserts that an action logs exactly one warning or error that contains this text.</summary>
+    internal void LogsOnce(string text, Action happens)
+    {
+        var lines = Hear();
+        Sys.EventStream.Subscribe(lines.Ref, typeof(LogEvent));
+        happens();
+        Sys.EventStream.Unsubscribe(lines.Ref);
+
+        Assert.Single(lines.HearsAll(), line => $"{line}".Contains(text, StringComparison.Ordinal));
+    }
+
     internal void NothingFailed() => Assert.Empty(_failures);
 
     /// <summary>Asserts that this broken invariant has stopped the server.</summary>

@@ -50,6 +50,16 @@ public sealed class AutomaticRepairsTests
         Assert.False(IsRepairing());
     }
 
+    [Fact]
+    public void A_voter_that_has_not_reported_its_state_does_not_count()
+    {
+        Leads();
+
+        _leader.ProgressOf(Ann).Report = null;
+
+        Assert.False(IsRepairing());
+    }
+
     [Theory, InlineData(ReplicaState.Differs), InlineData(ReplicaState.Outvoted)]
     public void A_leader_whose_state_is_disputed_stops_spreading_it(ReplicaState own)
     {

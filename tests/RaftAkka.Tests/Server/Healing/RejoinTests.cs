@@ -164,16 +164,23 @@ public sealed class RejoinTests : ServerStory
         Assert.Equal(At(isMember ? 1 : 0), Indexes().Last);
     }
 
-    [Fact]
-    public void A_member_does_not_forget_its_members_because_an_answer_has_newer_ones()
+    [Theory, InlineData(null), InlineData("old-data")]
+    public void The_members_of_a_snapshot_survive_old_data_and_an_answer_with_newer_ones(string? oldData)
     {
-        OpensAsMemberOn(SamsDisk);
+        var members = ConfigurationCodec.Encode(With(SeatOn(DiskId.RolledBack)));
+        Starts();
+        Disk.Says(Disk.Opened(term: 5, vote: null, LogSlice.Empty, cached: 0, @base: Id(2, 5)) with
+        {
+            Disk = SamsDisk, OldData = oldData,
+        });
+        OpensSnapshots(Snapshot(2, 5) with { Head = new(Id(2, 5), members) });
+        Ann.Beats(term: 5, Id(2, 5));
         Ann.Refuses(term: 5, SamsDisk);
 
-        HearsFromLeader(SeatOn(SamsDisk));
+        HearsFromLeader(SeatOn(DiskId.RolledBack));
 
-        Cora.Says(new InitCluster(Cluster, Group));
-        Assert.Matches("its members are .*sam", Cora.Hears<InitAnswer>().Facts);
+        Bea.Says(new AskToJoin(Bea.Header(5), Bea.Address, Request: null));
+        Assert.Equal("(ann bea sam)", $"{Bea.HearsAll().OfType<JoinAnswer>().Single().Members}");
     }
 
     [Theory, InlineData(true), InlineData(false)]

@@ -29,7 +29,6 @@ public sealed class ReplicaComparisonsTests : ServerStory
             Replica = ReplicaState.Outvoted, Need = RepairNeed.Lost,
         };
 
-        EventFilter.Warning(contains: "repairing the state of ann")
-            .ExpectOne(() => ForBeats(2, () => Ann.Says(lost)));
+        LogsOnce("repairing the state of ann", () => ForBeats(2, () => Ann.Says(lost)));
     }
 }

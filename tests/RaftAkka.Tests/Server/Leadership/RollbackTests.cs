@@ -163,6 +163,20 @@ public sealed class RollbackTests : ServerStory
 
     /// <summary>Leads term 6 among Ann and Bea, whose disks are known; Ann has acknowledged the log up to an index.</summary>
     [Fact]
+    public void A_rollback_is_found_before_the_terms_first_commit_if_no_read_waits()
+    {
+        WinsTermSix();
+        Ann.Accepts(6, matched: 1);
+        Ann.Rejects(6, Id(1, 5), Id(1, 0));
+        Wait(60);
+        var round = (int)Ann.HearsAll().OfType<AppendEntries>().Last().Round.Value;
+
+        Ann.Rejects(6, Id(1, 5), Id(1, 0), round);
+
+        Assert.Equal(LogIndex.Zero, Status().Progress.Single(one => one.Server == Ann.Id).Match);
+    }
+
+    [Fact]
     public void A_rolled_back_follower_holds_no_entry_for_the_majority()
     {
         LeadsWithAnnUpTo(4);
@@ -178,8 +192,9 @@ public sealed class RollbackTests : ServerStory
         LeadsInHarmony(term: 6, log: [5, 5, 5]);
         var round = AnnRejects(index: 4);
 
-        EventFilter.Error(contains: "ann had acknowledged all entries up to 4, but now lacks entry 2")
-            .ExpectOne(() => Ann.Rejects(6, Id(4, 6), Id(2, 0), round));
+        LogsOnce(
+            "ann had acknowledged all entries up to 4, but now lacks entry 2",
+            () => Ann.Rejects(6, Id(4, 6), Id(2, 0), round));
 
         Disk.HearsNothing();
         Ann.Rejects(6, Id(4, 6), Id(2, 0), round);

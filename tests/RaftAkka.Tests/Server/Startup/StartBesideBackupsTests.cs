@@ -310,10 +310,10 @@ public sealed class StartBesideBackupsTests : ServerStory
     public void An_empty_target_and_a_restore_are_each_logged_once()
     {
         _target.HasNoBackups();
-        EventFilter.Warning(contains: "there is nothing to restore").ExpectOne(StartsEmpty);
+        LogsOnce("there is nothing to restore", StartsEmpty);
 
         _target.HasBackupsOf(5);
-        EventFilter.Warning(contains: "It has restored entry 5.").ExpectOne(() => Passes(seconds: 10));
+        LogsOnce("It has restored entry 5.", () => Passes(seconds: 10));
     }
 
     [Fact]
