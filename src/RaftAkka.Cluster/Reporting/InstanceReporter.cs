@@ -32,7 +32,9 @@ internal sealed class InstanceReporter(ActorSystem system, ServerId? server)
                 .Select(region => TryAsync(() => AggregateFindings.OfAsync(region, limit.Token))),
             .. consumers.Select(consumer => TryAsync(() => FindAsync(consumer, limit.Token))),
         ]).ConfigureAwait(false);
-        var own = await TryAsync(async () => FindingsOf(await health.ConfigureAwait(false)))
+        var listsView = others.SelectMany(found => found).Any(finding =>
+            consumers.Exists(consumer => consumer.Kind == EventConsumer.View && consumer.Key == finding.Key));
+        var own = await TryAsync(async () => FindingsOf(await health.ConfigureAwait(false), listsView))
             .ConfigureAwait(false);
         var isReady = health.IsCompletedSuccessfully && (await health.ConfigureAwait(false)).IsReady;
         return new InstanceReport(
@@ -59,15 +61,17 @@ internal sealed class InstanceReporter(ActorSystem system, ServerId? server)
         }
     }
 
-    // Each view has an entry of its own.
-    private List<Finding> FindingsOf(ProblemReport report)
+    // A view with a problem has an entry of its own, so its effect on readiness gets no second one.
+    private List<Finding> FindingsOf(ProblemReport report, bool listsView)
     {
-        var obstacles = report.Problems.Where(problem => problem.Severity > ProblemSeverity.Degraded);
+        var obstacles = report.Problems
+            .Where(problem => problem.Severity > ProblemSeverity.Degraded)
+            .Where(problem => !listsView || problem.Code != OfView).ToList();
         var warnings = report.Problems
             .Where(problem => problem.Severity == ProblemSeverity.Degraded && problem.Code != OfView)
             .GroupBy(problem => problem.Code.Name)
             .Select(same => new Finding($"health/{same.Key}", $"The check '{same.Key}' warns", Join(same)));
-        return report.IsReady
+        return obstacles.Count == 0
             ? [.. warnings]
             : [new($"not-ready/{Name}", $"The instance {Name} is not ready", Join(obstacles)), .. warnings];
 
