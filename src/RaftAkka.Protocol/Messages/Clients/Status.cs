@@ -145,7 +145,7 @@ public sealed record ServerStatus(
     internal IReadOnlyList<GroupName> Groups { get; init; } = [];
 
     /// <summary>
-    /// The URL at which the server serves another protocol, such as etcd's; empty if there is none.
+    /// The URL at which the server serves another protocol; empty if there is none.
     /// </summary>
     internal string EndpointUrl { get; init; } = "";
 

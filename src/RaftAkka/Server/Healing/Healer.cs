@@ -135,7 +135,7 @@ internal sealed class Healer(NodeIdentity identity, ILoggingAdapter log)
 /// <param name="IsRunning">Whether its actors run, and are not already stopping.</param>
 /// <param name="HasBeenReady">Whether its server has ever been ready.</param>
 /// <param name="HasStateOnDisk">Whether its state machine has a storage engine.</param>
-/// <param name="Snapshots">Its snapshot store, which reports state damage to the next store.</param>
+/// <param name="Snapshots">Its snapshot store, which passes state damage on to the next start.</param>
 internal sealed record NodeCondition(
     TimeSpan Now, bool IsRunning, bool HasBeenReady, bool HasStateOnDisk, SnapshotStore Snapshots);
 
