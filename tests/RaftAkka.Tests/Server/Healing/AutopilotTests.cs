@@ -29,6 +29,16 @@ public sealed class AutopilotTests
     }
 
     [Fact]
+    public void Slow_commits_give_the_voters_more_time_to_answer()
+    {
+        _sam.Server.Pace.OnElected(TimeSpan.FromSeconds(1));
+
+        _sam.Pass(2000);
+
+        Assert.Empty(Admit(Tim, "tim:4053"));
+    }
+
+    [Fact]
     public void A_request_for_outdated_members_changes_nothing()
     {
         Admit(Tim, "tim:4053", membersIndex: 0);
@@ -240,9 +250,12 @@ public sealed class AutopilotTests
         Beats(seconds: 19, hearing: [Ann, Cid]);
         _leader.Applies();
 
+        // Each beat commits one entry, and Cid is four entries behind.
+        var cid = _leader.ProgressOf(Cid);
         for (var beat = 0; beat < 20 && _autopilot.IsSettled; beat++)
         {
-            _leader.Hears(Cid, report => report with { IsSpare = true });
+            cid.OnHeard(_sam.MonotonicClock);
+            cid.OnAccepted(At(Math.Max(1, beat - 2)));
             _leader.CommitsEntry();
             _sam.Pass(100);
             _leader.Hears(Ann);

@@ -99,6 +99,17 @@ public sealed class DamagedFilesTests
         Assert.True(GivesUpLogAfter(1, SegmentUpTo(5)));
     }
 
+    [Fact]
+    public void That_minute_begins_only_when_a_missing_segment_counts_as_lost()
+    {
+        _sam.Server.State.Commit(At(5));
+        var missing = new FindSegment(1, Damaged with { Kind = ReadFailureKind.Missing }, Drops: false);
+        Receives(new SegmentFound(missing, At(5)));
+        _sam.Pass(60_000);
+
+        Assert.False(GivesUpLogAfter(0, new SegmentFound(missing with { Drops = true }, At(5))));
+    }
+
     [Theory, InlineData(3), InlineData(5)]
     public void The_log_is_kept_while_all_its_committed_entries_are_applied(int last) =>
         Assert.False(GivesUpLogAfter(60_000, SegmentUpTo(last)));

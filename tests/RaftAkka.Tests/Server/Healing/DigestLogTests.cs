@@ -42,10 +42,10 @@ public sealed class DigestLogTests
         Assert.Empty(Logged());
     }
 
-    [Fact]
-    public void The_store_and_the_journal_log_no_digests()
+    [Theory, InlineData(true), InlineData(false)]
+    public void The_store_and_the_journal_log_no_digests(bool isStore)
     {
-        _sam.Server.Kinds = default;
+        _sam.Server.Kinds = _sam.Server.Kinds with { Own = isStore ? StateKind.Store : StateKind.Journal };
 
         Compares(Canonical, ofOthers: Canonical);
 

@@ -7,6 +7,8 @@ namespace RaftAkka.Tests.Server.Healing;
 /// <summary>What Sam tells a server that looks for its cluster. Tim is no member.</summary>
 public sealed class JoinAnswersTests : ServerStory
 {
+    private static readonly JoinRequest Request = new(At(1), new(42), IsSpare: false, HasDerivedId: false);
+
     [Fact]
     public void A_server_that_has_not_read_its_log_does_not_claim_to_be_empty()
     {
@@ -48,23 +50,23 @@ public sealed class JoinAnswersTests : ServerStory
     {
         FollowsAsMember();
 
-        var answer = Assert.Single(Asks(Ann));
+        var answer = Assert.Single(Asks(Ann, Request));
 
         Assert.Equal((Standing.KnowsCluster, Ann.Id), (answer.Standing, answer.Seat));
+        Disk.HearsNothing();
     }
 
     [Fact]
     public void A_leader_admits_a_server_only_once_its_members_are_committed()
     {
-        var request = new JoinRequest(At(1), new DiskId(42), IsSpare: false, HasDerivedId: false);
         FollowsAsMember();
         WinsTerm(6);
-        Assert.Equal(Standing.KnowsCluster, Assert.Single(Asks(Tim, request)).Standing);
+        Assert.Equal(Standing.KnowsCluster, Assert.Single(Asks(Tim, Request)).Standing);
         Disk.HearsNothing();
 
         AllAccept(term: 6, matched: 2);
 
-        Assert.Equal(Standing.Leads, Assert.Single(Asks(Tim, request)).Standing);
+        Assert.Equal(Standing.Leads, Assert.Single(Asks(Tim, Request)).Standing);
         Assert.Equal(EntryKind.Configuration, Disk.Takes().Entries.First.Kind);
     }
 

@@ -70,14 +70,16 @@ public sealed class RejoinTests : ServerStory
     }
 
     [Fact]
-    public void A_member_looks_for_nobody()
+    public void A_member_looks_for_nobody_and_has_nothing_to_heal()
     {
+        Settings = Settings with { Servers = [Ann.Address, Bea.Address, "sam:4053"] };
         OpensAsMemberOn(SamsDisk);
 
         HearsFromLeader(SeatOn(DiskId.RolledBack));
 
         Assert.Empty(Bea.HearsAll().OfType<AskToJoin>());
         Assert.False(HasReserved());
+        Assert.Equal(HealingStep.None, Status().Healing);
     }
 
     [Theory, InlineData(true), InlineData(false)]

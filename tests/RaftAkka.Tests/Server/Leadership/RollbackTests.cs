@@ -177,6 +177,18 @@ public sealed class RollbackTests : ServerStory
     }
 
     [Fact]
+    public void A_rollback_is_found_while_reads_wait()
+    {
+        LeadsWithAnnUpTo(4);
+        Cora.Reads(batch: 7);
+        Cora.Reads(batch: 8);
+
+        Ann.Rejects(6, Id(4, 6), Id(2, 0), AnnRejects(index: 4));
+
+        Assert.Equal(DiskId.RolledBack, Members().Find(Ann.Id)!.Disk);
+    }
+
+    [Fact]
     public void A_rolled_back_follower_holds_no_entry_for_the_majority()
     {
         LeadsWithAnnUpTo(4);

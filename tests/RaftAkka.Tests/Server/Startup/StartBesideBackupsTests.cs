@@ -310,7 +310,11 @@ public sealed class StartBesideBackupsTests : ServerStory
     public void An_empty_target_and_a_restore_are_each_logged_once()
     {
         _target.HasNoBackups();
-        LogsOnce("there is nothing to restore", StartsEmpty);
+        LogsOnce("there is nothing to restore", () =>
+        {
+            StartsEmpty();
+            Passes(seconds: 11);
+        });
 
         _target.HasBackupsOf(5);
         LogsOnce("It has restored entry 5.", () => Passes(seconds: 10));
