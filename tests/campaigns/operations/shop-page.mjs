@@ -45,7 +45,7 @@ const proxy = await listen(async (request, response) => {
   const content = await answer.bytes();
   if (!outage || url === '/') response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(content);
   else if (outage === 'break') response.destroy();
-  else response.writeHead(outage).end();
+  else response.writeHead(outage, { 'content-type': 'application/json' }).end('{}');
 });
 
 const browser = startChromium();
