@@ -32,14 +32,19 @@ internal sealed class InstanceReporter(ActorSystem system, ServerId? server)
                 .Select(region => TryAsync(() => AggregateFindings.OfAsync(region, limit.Token))),
             .. consumers.Select(consumer => TryAsync(() => FindAsync(consumer, limit.Token))),
         ]).ConfigureAwait(false);
-        var listsView = others.SelectMany(found => found).Any(finding =>
-            consumers.Exists(consumer => consumer.Kind == EventConsumer.View && consumer.Key == finding.Key));
+        var listsView = others.SelectMany(found => found).Any(IsOfView);
         var own = await TryAsync(async () => FindingsOf(await health.ConfigureAwait(false), listsView))
             .ConfigureAwait(false);
         var isReady = health.IsCompletedSuccessfully && (await health.ConfigureAwait(false)).IsReady;
+        var findings = others.SelectMany(found => found).Select(finding => !isReady && IsOfView(finding)
+            ? finding with { Text = $"{finding.Text} The instance is not ready." }
+            : finding);
         return new InstanceReport(
-            Name, ProgramVersion.Current, isReady, [.. own, .. others.SelectMany(found => found)],
+            Name, ProgramVersion.Current, isReady, [.. own, .. findings],
             [.. consumers.Select(consumer => consumer.Key)]);
+
+        bool IsOfView(Finding finding) =>
+            consumers.Exists(consumer => consumer.Kind == EventConsumer.View && consumer.Key == finding.Key);
     }
 
     private static async Task<List<Finding>> FindAsync(EventConsumer consumer, CancellationToken token) =>

@@ -89,7 +89,7 @@ test('Each fault is shown with its reason, and only the application has ids', as
   await tab.expect(
     'The customer "bob" cannot handle the message Receipt from the order "1042"', 'IOException: The mail server has refused bob@example.com',
     "The projection 'sales' is failing", 'No such product: tea-green-500.', "The view 'orders'", 'It cannot run',
-    "A handler of 'customer' hangs", '2 of 3 ready', '4 problems need attention.');
+    "A handler of 'customer' hangs", 'The instance is not ready.', '2 of 3 ready', '4 problems need attention.');
   await activate('#findings li:has(a[href*=bob]) summary', 'Details');
   await tab.expect('at RaftAkka.Cluster.Tests.Reporting.ShopCustomer');
   await tab.look('application-faults');
