@@ -8,7 +8,7 @@ namespace RaftAkka.Client.Connections;
 /// Chooses the followers that the client asks for their term to confirm a read, which saves the leader a
 /// heartbeat round. Once a second and after a failure, a read asks all; other reads ask only the fastest.
 /// </summary>
-/// <remarks>Only selects whom to ask. It does not decide whether the replies form a quorum.</remarks>
+/// <remarks>It only selects the followers, and does not decide whether their replies form a quorum.</remarks>
 internal sealed class Witnesses(ClientContext context)
 {
     /// <summary>
