@@ -181,7 +181,8 @@ public sealed class DamagedFilesTests
 
         Receives(BadNewest with
         {
-            Failure = Damaged with { Kind = ReadFailureKind.Missing }, IsGone = true,
+            Failure = Damaged with { Kind = ReadFailureKind.Missing },
+            IsGone = true,
             Absence = Absence.Lasting,
         });
 

@@ -193,7 +193,8 @@ public sealed class DigestLogTests
     private void HasResultAt(int index, int second = 0) => _features.Results.Add(
         new CommittedCommand
         {
-            Index = At(index), Time = DateTimeOffset.UnixEpoch.AddSeconds(index + second),
+            Index = At(index),
+            Time = DateTimeOffset.UnixEpoch.AddSeconds(index + second),
         },
         7L, typeof(long));
 

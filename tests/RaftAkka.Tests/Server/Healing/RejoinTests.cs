@@ -49,7 +49,8 @@ public sealed class RejoinTests : ServerStory
     {
         Settings = Settings with
         {
-            Joins = joins, ReplacesEmpty = replacesEmpty,
+            Joins = joins,
+            ReplacesEmpty = replacesEmpty,
             Servers = discovers ? [Ann.Address, Bea.Address, "sam:4053"] : [],
         };
         Opens();
@@ -173,7 +174,8 @@ public sealed class RejoinTests : ServerStory
         Starts();
         Disk.Says(Disk.Opened(term: 5, vote: null, LogSlice.Empty, cached: 0, @base: Id(2, 5)) with
         {
-            Disk = SamsDisk, OldData = oldData,
+            Disk = SamsDisk,
+            OldData = oldData,
         });
         OpensSnapshots(Snapshot(2, 5) with { Head = new(Id(2, 5), members) });
         Ann.Beats(term: 5, Id(2, 5));
@@ -302,7 +304,8 @@ public sealed class RejoinTests : ServerStory
         Disk.Hears<OpenLog>();
         Disk.Says(Disk.Opened(term: 5, vote: null, log, cached: int.MaxValue) with
         {
-            Disk = SamsDisk, OldData = oldData,
+            Disk = SamsDisk,
+            OldData = oldData,
             Configurations =
             [
                 .. log.Where(entry => entry.Kind == EntryKind.Configuration)
@@ -316,7 +319,8 @@ public sealed class RejoinTests : ServerStory
     private void HearsFromLeader(Member? seat, bool wasRemoved = false) => ForBeats(50, () => Ann.Says(
         new JoinAnswer(Ann.Header(5) with { Founding = Founded }, Standing.Leads, At(4), With(seat))
         {
-            Seat = seat?.Id, WasRemoved = wasRemoved,
+            Seat = seat?.Id,
+            WasRemoved = wasRemoved,
         }));
 
     private bool HasReserved() => Disk.HearsAll().OfType<ReserveDisk>().Any();

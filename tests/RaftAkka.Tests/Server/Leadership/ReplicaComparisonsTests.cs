@@ -26,7 +26,8 @@ public sealed class ReplicaComparisonsTests : ServerStory
         LeadsInHarmony(term: 5);
         var lost = new AppendAccepted(Ann.Header(5), At(1), default)
         {
-            Replica = ReplicaState.Outvoted, Need = RepairNeed.Lost,
+            Replica = ReplicaState.Outvoted,
+            Need = RepairNeed.Lost,
         };
 
         LogsOnce("repairing the state of ann", () => ForBeats(2, () => Ann.Says(lost)));

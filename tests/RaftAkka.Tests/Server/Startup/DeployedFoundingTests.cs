@@ -97,7 +97,8 @@ public sealed class DeployedFoundingTests : ServerStory
     {
         Settings = Settings with
         {
-            Servers = [Ann.Address, Bea.Address, "sam:4053"], Founder = FounderKind.Application,
+            Servers = [Ann.Address, Bea.Address, "sam:4053"],
+            Founder = FounderKind.Application,
         };
         PermitsFor(TimeSpan.FromDays(1));
         Follows(term: 0, servers: 1);

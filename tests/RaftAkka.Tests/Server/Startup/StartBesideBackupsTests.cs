@@ -24,12 +24,15 @@ public sealed class StartBesideBackupsTests : ServerStory
     {
         Settings = Settings with
         {
-            Servers = ["sam:4053", Tim.Address], BackupTarget = "backups", BackupRestore = "latest",
+            Servers = ["sam:4053", Tim.Address],
+            BackupTarget = "backups",
+            BackupRestore = "latest",
             BackupLossMax = TimeSpan.FromSeconds(2),
         };
         NextStart = new ServerStart
         {
-            Backups = _target, Discover = () => Task.FromResult<IReadOnlyList<string>>([Tim.Address]),
+            Backups = _target,
+            Discover = () => Task.FromResult<IReadOnlyList<string>>([Tim.Address]),
         };
         _ofTim = new JoinAnswer(Tim.Header(0), Standing.Unfounded, LogIndex.Zero, Configuration.Empty);
         _target.HasBackupsOf(5);
@@ -175,7 +178,8 @@ public sealed class StartBesideBackupsTests : ServerStory
     {
         Settings = Settings with
         {
-            BackupRestore = restore, Founder = onlyRestores ? FounderKind.RestoreOnly : FounderKind.Servers,
+            BackupRestore = restore,
+            Founder = onlyRestores ? FounderKind.RestoreOnly : FounderKind.Servers,
         };
         _target.HasNoBackups();
 
