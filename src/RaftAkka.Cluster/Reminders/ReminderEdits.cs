@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 
@@ -80,7 +79,7 @@ internal sealed class ReminderEdits(
         var due = DueTime.Of(change, store);
         var reminder = target with
         {
-            Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
+            Token = Random.Shared.NextInt64(),
             Due = due.Ticks,
             Interval = change.Interval?.Ticks ?? 0,
             Message = message,
