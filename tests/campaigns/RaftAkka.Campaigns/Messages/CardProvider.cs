@@ -47,15 +47,20 @@ internal sealed class CardProvider : IDisposable
 
     private async Task AnswerAsync(HttpListenerContext call)
     {
-        using var response = call.Response;
+        var response = call.Response;
         if (TryTake(call.Request.RawUrl!))
         {
             await Task.Delay(Latency);
-            return;
+        }
+        else
+        {
+            response.StatusCode = (int)HttpStatusCode.TooManyRequests;
+            response.Headers["Retry-After"] = "1";
         }
 
-        response.StatusCode = (int)HttpStatusCode.TooManyRequests;
-        response.Headers["Retry-After"] = "1";
+        // Unlike Dispose, this keeps the connection for the next call.
+        response.ContentLength64 = 0;
+        response.Close();
     }
 
     private bool TryTake(string key)

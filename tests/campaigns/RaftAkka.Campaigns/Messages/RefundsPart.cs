@@ -14,8 +14,9 @@ internal sealed class RefundsPart(MessageCluster cluster)
     private const int Rounds = 3;
     private const long DriverBytes = 200_000_000;
 
-    // The warm-up ends when the purchases' median is at least this share of the previous pass's.
-    private const double WarmShare = 0.8;
+    // The warm-up ends with the first pass in which the copies compile fewer methods. Cold ones compile tens
+    // of thousands.
+    private const int WarmMethods = 1000;
 
     private static readonly TimeSpan PurchaseInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -63,14 +64,17 @@ internal sealed class RefundsPart(MessageCluster cluster)
     // purchases pass.
     private async Task WarmUpAsync(int count)
     {
-        List<double> medians = [];
-        while (medians is not [.., var earlier, var last] || last < WarmShare * earlier)
+        for (var pass = 0; ; pass++)
         {
-            List<double> times = [];
-            await RefundBesidePurchasesAsync($"warm-up{medians.Count}", count, kills: false, times);
-            medians.Add(Percentile(times, 50));
+            var before = await CountCompiledAsync();
+            await RefundBesidePurchasesAsync($"warm-up{pass}", count, kills: false, times: []);
+            if (await CountCompiledAsync() - before < WarmMethods) return;
         }
     }
+
+    private async Task<long> CountCompiledAsync() =>
+        (await Task.WhenAll(MessageCluster.All.Select(copy => cluster.GetAsync<long>("compiled", copy))))
+        .Sum();
 
     // The least that refunds can cost on this machine: one write for each, at their pace.
     private async Task WriteAsync(string show, int count)

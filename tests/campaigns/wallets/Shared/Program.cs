@@ -72,6 +72,7 @@ app.MapHealthChecks("/health", new()
 app.MapGet("/members", (ActorSystem system) => Akka.Cluster.Cluster.Get(system).State.Members
     .Where(member => member.Status == Akka.Cluster.MemberStatus.Up)
     .Select(member => $"{member.UniqueAddress}"));
+app.MapGet("/compiled", () => System.Runtime.JitInfo.GetCompiledMethodCount());
 app.MapGet("/additions", (HttpRequest request) => additions.UseAsync(request.HttpContext.RequestServices));
 if (adds.Contains("view")) app.MapGet("/additions/count/{rows}", Additions.CountAsync);
 app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
