@@ -1,4 +1,5 @@
 // Drives headless Chromium, which is on the PATH or named by CHROMIUM. Needs no packages.
+// In this browser, the name shop.example leads to loopback.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,7 +10,7 @@ export function startChromium() {
   const profile = mkdtempSync(join(tmpdir(), 'page-browser-'));
   const browser = spawn(process.env.CHROMIUM ?? 'chromium', [
     '--headless', '--disable-gpu', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run',
-    '--disable-quic', '--no-proxy-server', '--hide-scrollbars',
+    '--disable-quic', '--no-proxy-server', '--hide-scrollbars', '--host-resolver-rules=MAP shop.example 127.0.0.1',
     '--remote-debugging-pipe', `--user-data-dir=${profile}`, ...process.getuid() === 0 ? ['--no-sandbox'] : [],
   ], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
 

@@ -86,6 +86,18 @@ test('The shop runs on .NET 11 with EF Core 11', async () => {
   await tab.look('shop');
 });
 
+test('A foreign name that leads to this machine gets no reasons of health', async () => {
+  await tab.open(`http://localhost:${privatePort}/raft/health`);
+  await tab.expect('raft-cluster');
+
+  await tab.open(`http://shop.example:${privatePort}/raft/health`);
+  await tab.expect('must name localhost');
+  await tab.expectNo('raft-cluster');
+
+  await tab.open(`http://shop.example:${privatePort}/health`);
+  await tab.waitFor(async () => /^(Healthy|Degraded|Unhealthy)$/.test(await tab.text()));
+});
+
 for (const [filter, width] of [['Open', 1280], ['', 1280], ['Open', 390]])
   test(`A second click on Pay acts on no other row or button, with the filter '${filter}' at ${width} pixels`, async () => {
     await tab.setScreen(width, 'light');
