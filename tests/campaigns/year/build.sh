@@ -28,12 +28,15 @@ new_application() {
 }
 
 add_audit() {
-  local app=$1 end_of_akka=$');\n\n// Events are stored under the name'
+  local app=$1
   cp "$here/Audit.cs" "$app"
   edit "$app/Program.cs" 'using RaftAkka.Hosting;' $'using RaftAkka.Cluster.Projections;\nusing RaftAkka.Hosting;'
-  edit "$app/Program.cs" "$end_of_akka" ".WithProjection<Sales>(\"sales\", options => options.HasExternalEffects = false)$end_of_akka"
+  edit "$app/Program.cs" $'\n    }));' $'\n    }).WithProjection<Sales>("sales"));'
   edit "$app/Program.cs" 'app.Run();' $'app.MapAudit();\napp.Run();'
 }
+
+# The changelog's step for a projection that only writes to the journal. Otherwise each restore degrades its health.
+declare_no_effects() { edit "$1/Program.cs" '<Sales>("sales")' '<Sales>("sales", options => options.HasExternalEffects = false)'; }
 
 # An event gets another name and a new member.
 change_event() {
@@ -98,15 +101,17 @@ build_new() {
   done
   new_application "$clone" "$new"
   add_audit "$app"
+  declare_no_effects "$app"
   mkdir "$new/releases" "$new/template"
   ln -s "$old/releases/1" "$new/releases/1"
 
   # NuGet would take another commit's packages of the same version from its cache.
   rm -rf "$work"/nuget/raftakka*
 
-  # Release 2 is the code of release 1, with the present packages.
+  # Release 2 is the code of release 1, with the present packages and that step of the changelog.
   mv "$app"/*.cs "$new/template"
   cp "$old"/Shop/app/*.cs "$app"
+  declare_no_effects "$app"
   publish "$new" $number
 
   # The others are the present template, and each has one more change.

@@ -41,6 +41,9 @@ internal sealed class ShopSite : IAsyncDisposable
     /// <summary>The release that an instance runs from its next start on.</summary>
     public int Release { get; set; }
 
+    /// <summary>Whether the instances that know the setting keep a rollback to release 1 possible.</summary>
+    public bool HoldsFeatureLevel { get; set; }
+
     /// <summary>The environment that an instance gets at its next start.</summary>
     public Dictionary<string, string> Variables { get; } = new()
     {
@@ -89,11 +92,13 @@ internal sealed class ShopSite : IAsyncDisposable
             Path.Combine(machine.Etc, "node.conf"),
             ShopSettings.OfServer(Servers) + (Secret is null ? ShopSettings.OfCertificates(machine) : ""));
         var release = Path.Combine(_build, "releases", $"{Release}");
+        string[] hold = HoldsFeatureLevel && Release > 1 ? ["RaftCluster__HoldsFeatureLevel=true"] : [];
 
         // The year's certificates protect only Raft's port.
         machine.Start(
         [
             "env", .. Variables.Concat(machine.Variables).Select(pair => $"{pair.Key}={pair.Value}"),
+            .. hold,
             Path.Combine(release, "Shop"), $"--contentRoot={release}", $"--urls=http://{machine.HttpAddress}",
             $"--RaftCluster:ConfigFile={machine.Etc}/node.conf",
             $"--RaftCluster:Address={machine.RaftAddress}", $"--RaftCluster:DataDirectory={machine.Data}",

@@ -37,8 +37,14 @@ internal static class ReleaseSteps
     private static async Task UpgradeAsync(ShopSite site, Random random)
     {
         await TypeAsync(site.Tool("backup", "before-upgrade.backup"));
+        site.HoldsFeatureLevel = true;
         await DeployAsync(site, random);
         await TypeAsync(site.Tool("status"));
+
+        site.HoldsFeatureLevel = false;
+        await site.RollAsync(site.Servers);
+        await UntilAsync("the journal has adopted the new feature level", async () =>
+            (await RunAsync(site.Tool("status"))).Out.Contains("level 7: adopted", StringComparison.Ordinal));
     }
 
     // The new member is only put to the test by a snapshot that lacks it.
