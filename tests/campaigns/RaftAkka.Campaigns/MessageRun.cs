@@ -25,11 +25,11 @@ internal static class MessageRun
     }
 
     public static async Task<int> RunAsync(
-        Func<MessageCluster, Task<string[]>> part, string? variable = null, string? hocon = null)
+        Func<MessageCluster, Task<string[]>> part, string[]? variables = null, string? hocon = null)
     {
         var folder = Directory.CreateTempSubdirectory("raftakka-messages-").FullName;
         Console.WriteLine($"the copies' logs stay in {folder}");
-        using var cluster = new MessageCluster(folder, variable is null ? [] : [variable], hocon);
+        using var cluster = new MessageCluster(folder, variables ?? [], hocon);
         var violations = new List<string>();
         try
         {

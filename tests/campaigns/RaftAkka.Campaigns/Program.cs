@@ -74,16 +74,17 @@ switch (args)
         return await MessageRun.RunAsync(cluster => new DelayParts(cluster).OutageAsync(count));
     case ["messages", "refunds", _, .. var words]
         when Number(2, 0) is > 0 and var count && words is [] or ["kill"]:
-        return await MessageRun.RunAsync(cluster => new RefundsPart(cluster).RunAsync(count, words is [_]));
+        return await MessageRun.RunAsync(
+            cluster => new RefundsPart(cluster).RunAsync(count, words is [_]), RefundsPart.Variables);
     case ["messages", "erases", ..] when args.Length <= 3 && Number(2, 10_000) is > 0 and var count:
         return await MessageRun.RunAsync(
             cluster => new ErasesPart(cluster).RunAsync(count), hocon: ErasesPart.Hocon);
     case ["messages", "large"]:
         return await MessageRun.RunAsync(
-            cluster => new LargeStatesPart(cluster).RunAsync(), LargeStatesPart.HeapLimit);
+            cluster => new LargeStatesPart(cluster).RunAsync(), [LargeStatesPart.HeapLimit]);
     case ["messages", "upgrade"]:
         return await MessageRun.RunAsync(
-            cluster => new UpgradePart(cluster).RunAsync(), DeploySetup.HeadersVariable);
+            cluster => new UpgradePart(cluster).RunAsync(), [DeploySetup.HeadersVariable]);
     case ["year", var build, var folder, _, .. var steps] when Number(3, 0) is > 0 and var seed:
         return await YearRun.RunAsync(build, folder, seed, steps);
     case ["shop-node", var directory]:

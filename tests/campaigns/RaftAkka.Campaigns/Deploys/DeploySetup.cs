@@ -22,12 +22,13 @@ internal sealed record DeploySetup(string Folder, IReadOnlyList<CopyHost> Hosts)
     /// <summary>With this variable, the events of a command store its <see cref="UserHeader"/>.</summary>
     public const string HeadersVariable = "Headers=true";
 
+    /// <summary>The template's spin limit.</summary>
+    public const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
+
     public const string UserHeader = "User";
 
     // See build-upgrade.sh.
     private const int ReleaseWith080 = 3;
-
-    private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
 
     private const string SleepingScheduler =
         "akka.scheduler.implementation = \"RaftAkka.Dispatch.ApplicationScheduler, RaftAkka\"";

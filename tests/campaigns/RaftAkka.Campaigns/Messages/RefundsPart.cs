@@ -17,17 +17,21 @@ internal sealed class RefundsPart(MessageCluster cluster)
     // The warm-up ends with the first pass in which the copies compile fewer methods. Cold ones compile tens
     // of thousands.
     private const int WarmMethods = 1000;
+    private const int WarmUpRefunds = 2000;
 
     private static readonly TimeSpan PurchaseInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private int _purchases;
 
+    /// <summary>The template's spin limit, and its 16 MiB for new objects.</summary>
+    public static string[] Variables => [DeploySetup.NoSpinning, "DOTNET_GCgen0size=0x1000000"];
+
     /// <returns>The violations.</returns>
     public async Task<string[]> RunAsync(int count, bool kills)
     {
         await cluster.StartAsync(Release, MessageCluster.All);
-        await WarmUpAsync(count);
+        await WarmUpAsync();
 
         // A collection in this process would count as the service's delay.
         GC.TryStartNoGCRegion(DriverBytes);
@@ -62,12 +66,12 @@ internal sealed class RefundsPart(MessageCluster cluster)
 
     // A cold service spends its cores on .NET's compiler. That would raise the usual times, and let slowed
     // purchases pass.
-    private async Task WarmUpAsync(int count)
+    private async Task WarmUpAsync()
     {
         for (var pass = 0; ; pass++)
         {
             var before = await CountCompiledAsync();
-            await RefundBesidePurchasesAsync($"warm-up{pass}", count, kills: false, times: []);
+            await RefundBesidePurchasesAsync($"warm-up{pass}", WarmUpRefunds, kills: false, times: []);
             if (await CountCompiledAsync() - before < WarmMethods) return;
         }
     }
