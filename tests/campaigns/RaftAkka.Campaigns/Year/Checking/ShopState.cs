@@ -5,10 +5,10 @@ internal enum SeenStatus { Open, Paid, Expired }
 /// <summary>An order, as its aggregate or its row shows it.</summary>
 internal sealed record SeenOrder(SeenStatus Status, int Amount, string? Customer);
 
-/// <summary>A row of the view. It has points from release 6 on.</summary>
+/// <summary>A row of the view. It has points from release 4 on.</summary>
 internal sealed record SeenRow(string Id, SeenStatus Status, int Amount, string? Customer, int? Points);
 
-/// <summary>A customer's state. It has points from release 7 on.</summary>
+/// <summary>A customer's state. It has points from release 5 on.</summary>
 internal sealed record SeenCustomer(int PaidOrders, long Spent, long? Points = null);
 
 /// <param name="Placed">The number of orders.</param>

@@ -30,7 +30,8 @@ internal static class ProblemTexts
         "The * is at offset *, with a lag of 6? s.",
         "The oldest overdue * is 6? s late: *. No node has tried to send it. "
             + "A wrong clock, here or at its sender, counts as lateness, too. "
-            + "It is not acknowledged *. Check that a node has its recipient, *. Or run *.",
+            + "It is not acknowledged *. Check that a node has its recipient, *. "
+            + "If its handler or its delivery fails, *. Or run *.",
         "The last restorable moment that this server finds in * is *. The loss of all volumes would cost *.",
         "The last backup in * has a time * after this server's clock. Its leader's clock was wrong, or *.",
     ];
