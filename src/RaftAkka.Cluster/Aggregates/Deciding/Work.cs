@@ -122,24 +122,24 @@ internal sealed class PendingMessage : Work
         if (Traces.IsListening && !MessageKeys.IsMessage(stored.Key))
             _ownTrace = new(() =>
                 Spans.BeginReminder(services.Type.Name, base.Trace, services.Scheduler.Now - sender.Since));
-        _input = new(() => StoredMessage.Read(
-            stored.Message, services.Type.PersistenceIdOf(id), services.Instance.Events.Payloads));
-        try
-        {
-            var type = _input.Value.GetType();
-            (Name, IsAsync) = (type.Display(), services.Type.IsAsync(Kind, type));
-            Pace = services.Instance.PaceOf(services.Type, type);
-        }
-        catch (Exception)
-        {
-            Name = "message";   // ReadInput throws the same again, which fails only this message.
-        }
+        var payloads = services.Instance.Events.Payloads;
+        _input = new(() => StoredMessage.Read(stored.Message, services.Type.PersistenceIdOf(id), payloads));
+
+        // A converter or the upcaster may have ended the last process. So a message that may have run is only
+        // deserialized after its run is recorded, unless nothing else can tell its limit.
+        var mayHaveRun = stored.Status?.OpenRuns > 0 || sender.MayHaveRun(stored);
+        var named = mayHaveRun ? StoredMessage.FindClass(stored.Message, payloads) : null;
+        var isReadLater = mayHaveRun && (named is not null || services.Type.Options.Paces.Count == 0);
+        var type = isReadLater ? named : TryReadClass();
+        var isTypeOpen = isReadLater && (named is null || payloads.Mender is not null);
+        (Name, IsAsync) = (type?.Display() ?? "message", isTypeOpen || services.Type.IsAsync(Kind, type));
+        Pace = type is null ? null : services.Instance.PaceOf(services.Type, type);
 
         // Every run of a throttled message is recorded, so an earlier claim alone does not mean that it has
         // run.
         OpenRuns = stored.Status?.OpenRuns is > 0 and var open ? Math.Min(open + 1, MessageStatus.RunAlone)
             : Pace is not null ? MessageStatus.FirstRun
-            : sender.MayHaveRun(stored) ? MessageStatus.RepeatedRun
+            : mayHaveRun ? MessageStatus.RepeatedRun
             : 0;
     }
 
@@ -173,6 +173,7 @@ internal sealed class PendingMessage : Work
 
     public override string Name { get; }
 
+    /// <summary>Also true if its type, and so its handler, is only known once it is deserialized.</summary>
     public override bool IsAsync { get; }
 
     public override ReadOnlySpan<byte> Headers
@@ -211,4 +212,16 @@ internal sealed class PendingMessage : Work
     public override string KeyFor(string persistenceId, long erases) =>
         Stored.Identity?.ToString("x32", null)
         ?? HashOf(persistenceId, fields => fields.Number(Stored.Token).Number(Stored.Due));
+
+    private Type? TryReadClass()
+    {
+        try
+        {
+            return _input.Value.GetType();
+        }
+        catch (Exception)
+        {
+            return null;   // ReadInput throws the same again, which fails only this message.
+        }
+    }
 }

@@ -1,9 +1,7 @@
 using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Aggregates.Requests;
+using RaftAkka.Cluster.Aggregates.Values;
 using RaftAkka.Cluster.Reminders;
-using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Headers;
 using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Aggregates.Delivering;
@@ -84,23 +82,11 @@ internal sealed class AggregateDelivery(
 
     // Finds the limit by the stored type name, because only the recipient deserializes a message. If the name
     // is unknown here, the recipient applies the limit.
-    private Pace? FindPace(StoredReminder message)
-    {
-        if (!HasPaces || message.Status?.Step == LaneStep.Invited) return null;
-
-        try
-        {
-            var fields = new Unpacker(MessageHeaders.Split(message.Message, out _));
-            var stored = StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest);
-            return stored.FindClass(services.Instance.Events.Payloads) is { } type
-                ? services.Instance.PaceOf(services.Type, type)
-                : null;
-        }
-        catch (InvalidDataException)
-        {
-            return null;
-        }
-    }
+    private Pace? FindPace(StoredReminder message) =>
+        HasPaces && message.Status?.Step != LaneStep.Invited
+        && StoredMessage.FindClass(message.Message, services.Instance.Events.Payloads) is { } type
+            ? services.Instance.PaceOf(services.Type, type)
+            : null;
 
     private DueNotice NoticeOf(StoredReminder reminder) =>
         new(reminder.Recipient[Queue.Length..], reminder.Key, reminder.Token, reminder.Due);

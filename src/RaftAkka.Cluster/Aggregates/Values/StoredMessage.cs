@@ -9,6 +9,21 @@ namespace RaftAkka.Cluster.Aggregates.Values;
 /// <summary>Reads a pending message or reminder, which an earlier release may have stored.</summary>
 internal static class StoredMessage
 {
+    /// <summary>Finds the class by its stored name, and so runs no converter and no upcaster.</summary>
+    /// <returns>Null if this process has no class with that name.</returns>
+    public static Type? FindClass(byte[] bytes, Payloads payloads)
+    {
+        try
+        {
+            var fields = new Unpacker(MessageHeaders.Split(bytes, out _));
+            return StoredType.Of((int)fields.SignedNumber(), fields.Text(), fields.Rest).FindClass(payloads);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Asks the application's upcaster if the serializer fails, as for an event.</summary>
     /// <param name="bytes">The message, as the journal has it.</param>
     /// <param name="persistenceId">That of the recipient.</param>

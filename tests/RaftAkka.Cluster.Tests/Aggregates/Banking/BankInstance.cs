@@ -132,9 +132,12 @@ internal sealed class BankInstance : IShardRoute, IDisposable
     /// <summary>Ends like its process, which does not tell the journal that its runs have ended.</summary>
     public void Crash()
     {
-        _line.HasCrashed = true;
+        FallSilent();
         Dispose();
     }
+
+    /// <summary>The first half of a crash: no further call reaches the journal.</summary>
+    public void FallSilent() => _line.HasCrashed = true;
 
     public void Dispose()
     {

@@ -32,6 +32,9 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     private protected DirectJournal Journal { get; } = new();
 
+    /// <summary>The serializers and the upcaster of the instances that start from now on.</summary>
+    private protected VirtualInstance Application { get; set; } = Shared;
+
     private protected AggregateOptions Options { get; } = new("account");
 
     private protected TimeSpan LeaderSkew { get; set; }
@@ -200,7 +203,7 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
         Source.Id, DirectJournal.Name($"account-{id}"), 0, 0, default)).Head;
 
     private BankInstance NewInstance(double skewSeconds) => new(
-        new BankSetup(Shared, this, this, Options, ReminderSettings.Read(Config.Empty)), this,
+        new BankSetup(Application, this, this, Options, ReminderSettings.Read(Config.Empty)), this,
         new SkewedClock(_clock) { Skew = TimeSpan.FromSeconds(skewSeconds) }, new Random(_lives++));
 
     private protected void Later(Action action) =>

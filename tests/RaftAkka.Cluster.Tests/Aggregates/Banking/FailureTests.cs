@@ -1,7 +1,9 @@
 using RaftAkka.Client;
 using RaftAkka.Persistence.Decisions;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Cluster.Tests.Aggregates.Banking;
 
@@ -148,6 +150,33 @@ public sealed class FailureTests : BankTest
         Assert.Equal((3, MessageCommands.CrashError), (_crashes, parked.LastError));
     }
 
+    [Theory]
+    [InlineData("GoneCredit", false), InlineData(nameof(CheckedCredit), false)]
+    [InlineData(nameof(CheckedCredit), true)]
+    public void A_message_that_ends_its_process_while_it_is_read_is_parked(string storedName, bool isPaced)
+    {
+        if (isPaced) Options.Limit<CheckedCredit>(concurrent: 10);
+        using var application = Application = new VirtualInstance(
+            type => type.Namespace == typeof(Account).Namespace, mend: _ => CrashAtOnce());
+        Check = _ => DelayAsync(seconds: 0.5);
+        Pay("shop", ["a", "b"], isChecked: true);
+        using var unreadable = new Packer();
+        var message = new StoredReminder("account/bad", MessageKeys.OfAggregate("account-old", 1, 0))
+        {
+            Token = 1,
+            Due = Clock.GetUtcNow().UtcTicks,
+            Message = unreadable.Number(TypedValueSerializer.Id).Text(storedName).Raw("?"u8).ToArray(),
+        };
+        Journal.Apply(new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.Schedule, message)])));
+
+        Pass(seconds: 120);
+
+        var parked = Assert.Single(List());
+        Assert.Equal(("account/bad", MessageState.Parked), (parked.Recipient, parked.State));
+        Assert.Equal(MessageCommands.CrashError, parked.LastError);
+        Assert.InRange(_crashes, 3, 4);
+    }
+
     [Fact]
     public void A_suspect_runs_beside_no_other_message_and_a_retry_risks_one_more_crash()
     {
@@ -206,6 +235,14 @@ public sealed class FailureTests : BankTest
         Pass(seconds: 40);
 
         Assert.Empty(Pending());
+    }
+
+    private object CrashAtOnce()
+    {
+        _crashes++;
+        Home.FallSilent();
+        Restart(crashes: true);
+        throw new InsufficientExecutionStackException();
     }
 
     private async Task CrashAsync()
