@@ -93,6 +93,10 @@ internal sealed class AggregateType
     /// <summary>Whether each handler is asynchronous. Every handler has an entry.</summary>
     public FrozenDictionary<(InputKind Kind, Type Input), bool> IsAsyncByInput { get; }
 
+    /// <summary>Whether any handler of a message is asynchronous.</summary>
+    public bool HasAsyncMessages =>
+        IsAsyncByInput.Any(one => one is { Key.Kind: InputKind.Message, Value: true });
+
     public AggregateNaming Naming { get; }
 
     /// <exception cref="ArgumentException">No aggregate can have the id.</exception>

@@ -125,14 +125,17 @@ internal sealed class PendingMessage : Work
         var payloads = services.Instance.Events.Payloads;
         _input = new(() => StoredMessage.Read(stored.Message, services.Type.PersistenceIdOf(id), payloads));
 
-        // A converter or the upcaster may have ended the last process. So a message that may have run is only
-        // deserialized after its run is recorded, unless nothing else can tell its limit.
+        // A converter or the upcaster can end the process, too. So a message whose run is recorded is only
+        // deserialized in that run, unless nothing else can tell whether it has a limit.
+        var paces = services.Type.Options.Paces;
         var mayHaveRun = stored.Status?.OpenRuns > 0 || sender.MayHaveRun(stored);
-        var named = mayHaveRun ? StoredMessage.FindClass(stored.Message, payloads) : null;
-        var isReadLater = mayHaveRun && (named is not null || services.Type.Options.Paces.Count == 0);
-        var type = isReadLater ? named : TryReadClass();
-        var isTypeOpen = isReadLater && (named is null || payloads.Mender is not null);
-        (Name, IsAsync) = (type?.Display() ?? "message", isTypeOpen || services.Type.IsAsync(Kind, type));
+        var named = mayHaveRun || paces.Count > 0 ? StoredMessage.FindClass(stored.Message, payloads) : null;
+        var isReadInRun =
+            named is null ? mayHaveRun && paces.Count == 0 : mayHaveRun || paces.ContainsKey(named);
+        var type = isReadInRun ? named : TryReadClass();
+        Name = type?.Display() ?? "message";
+        IsAsync =
+            isReadInRun && type is null ? services.Type.HasAsyncMessages : services.Type.IsAsync(Kind, type);
         Pace = type is null ? null : services.Instance.PaceOf(services.Type, type);
 
         // Every run of a throttled message is recorded, so an earlier claim alone does not mean that it has
@@ -173,7 +176,7 @@ internal sealed class PendingMessage : Work
 
     public override string Name { get; }
 
-    /// <summary>Also true if its type, and so its handler, is only known once it is deserialized.</summary>
+    /// <summary>Also true if its class is not known yet, and its handler could be asynchronous.</summary>
     public override bool IsAsync { get; }
 
     public override ReadOnlySpan<byte> Headers

@@ -22,8 +22,7 @@ internal sealed class ShardRoute(int shard, EngineServices services, CallTable c
 
     // True if any message handler may have side effects, because a notice also runs its sender's other
     // messages.
-    private readonly bool _noticesHaveEffects = services.Type.HasServices
-        || services.Type.IsAsyncByInput.Any(one => one is { Key.Kind: InputKind.Message, Value: true });
+    private readonly bool _noticesHaveEffects = services.Type.HasServices || services.Type.HasAsyncMessages;
 
     // While Akka moves a shard, a write at a stand-in would cause a conflict at the old home, and so run a
     // handler with side effects again.

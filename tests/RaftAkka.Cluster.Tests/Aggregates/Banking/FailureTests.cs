@@ -173,8 +173,7 @@ public sealed class FailureTests : BankTest
 
         var parked = Assert.Single(List());
         Assert.Equal(("account/bad", MessageState.Parked), (parked.Recipient, parked.State));
-        Assert.Equal(MessageCommands.CrashError, parked.LastError);
-        Assert.InRange(_crashes, 3, 4);
+        Assert.Equal((3, MessageCommands.CrashError), (_crashes, parked.LastError));
     }
 
     [Fact]
