@@ -31,7 +31,12 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
     public int RoundMax => SingleRounds > 0 ? 1 : JournalLimits.DecisionsMax;
 
     /// <summary>Never throws. Call it from a work item that may block.</summary>
-    public async ValueTask<RoundOutcomes> RunAsync(List<Work> works)
+    /// <param name="works">The commands or messages.</param>
+    /// <param name="admit">
+    /// Runs after the round's reads, right before its first handler. It returns null to let the handlers run,
+    /// or else the verdict for all.
+    /// </param>
+    public async ValueTask<RoundOutcomes> RunAsync(List<Work> works, Func<ValueTask<Verdict?>>? admit = null)
     {
         var outcomes = new RoundOutcomes();
         SingleRounds = Math.Max(SingleRounds - 1, 0);
@@ -44,6 +49,8 @@ internal sealed class Decider(StateCache cache, Progress progress, EngineService
                 ? cached
                 : await PrepareAsync(works, looksUp, outcomes).ConfigureAwait(false);
             if (state is null) return outcomes;
+            if (admit is not null && await admit().ConfigureAwait(false) is { } refusal)
+                return outcomes.Add(works, refusal);
 
             var batch = await DecideAsync(works, state, outcomes).ConfigureAwait(false);
 

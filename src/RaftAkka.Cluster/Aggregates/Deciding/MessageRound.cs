@@ -64,13 +64,9 @@ internal sealed class MessageRound(
         using var ticket = _ticket = TryEnter(first);
         if (ticket is null || _isStopped) return new();
 
-        var refusal = await _runs.BeginAsync(messages).ConfigureAwait(false);
-
-        // Stop may have reported the end before the journal recorded the start, so report the end again.
-        if (_isStopped) _runs.Report();
-        return refusal is { } verdict
-            ? new RoundOutcomes().Add(messages, verdict)
-            : await decider.RunAsync([.. messages]).ConfigureAwait(false);
+        // A throttled run takes its slot after all reads. Otherwise a slow read would let the handlers of
+        // several slots start at once.
+        return await decider.RunAsync([.. messages], () => BeginAsync(messages)).ConfigureAwait(false);
     }
 
     /// <summary>Requeues the senders that have more messages. Call it under the shard's lock.</summary>
@@ -123,6 +119,17 @@ internal sealed class MessageRound(
     private static IEnumerable<PendingMessage> Sharing((DueSender, List<PendingMessage> Messages) pending) =>
         pending.Messages.TakeWhile((message, at) => message.SharesRound
             && (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false }));
+
+    private async ValueTask<Verdict?> BeginAsync(List<PendingMessage> messages)
+    {
+        if (_isStopped) return new Verdict(DecideAgain.Instance);
+
+        var refusal = await _runs.BeginAsync(messages).ConfigureAwait(false);
+
+        // Stop may have reported the end before the journal recorded the start, so report the end again.
+        if (_isStopped) _runs.Report();
+        return refusal;
+    }
 
     // If the read returned one small message, it hit neither of its limits, so the sender has no other
     // message. A message that is stored after the read gets a notice of its own.

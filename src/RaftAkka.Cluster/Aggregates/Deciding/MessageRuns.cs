@@ -143,14 +143,15 @@ internal sealed class MessageRuns(string id, EngineServices services)
         Delay = BackoffAfter(begun.Message.Attempts),
     };
 
+    // A round that fails before it records a run ends the run that a crash has left open.
     private void End(PendingMessage message, MessageEdit end) =>
-        _ends.Add(end with { Run = Forget(message) });
+        _ends.Add(end with { Run = Forget(message) ?? message.Stored.Status?.Run ?? 0 });
 
-    // Removes the message's recorded run, and returns the run's number; 0 if no run was recorded.
-    private long Forget(PendingMessage message)
+    // Removes the message's recorded run, and returns the run's number; null if no run was recorded.
+    private long? Forget(PendingMessage message)
     {
         if (_begun is [] || _begun.Find(one => ReferenceEquals(one.Message, message.Stored)) is not { } begun)
-            return 0;
+            return null;
 
         _begun.Remove(begun);
         return begun.Run;

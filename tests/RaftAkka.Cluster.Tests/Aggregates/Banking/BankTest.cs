@@ -5,6 +5,7 @@ using RaftAkka.Cluster.Aggregates.Deciding;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.JournalTesting;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Decisions;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
@@ -44,6 +45,9 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
 
     /// <summary>If it is set, the journal answers one query at a time, and each takes this long.</summary>
     private protected TimeSpan? QueryTime { get; set; }
+
+    /// <summary>Delays or fails each lookup, with which a state is loaded or confirmed.</summary>
+    private protected Func<Task>? BeforeLookup { get; set; }
 
     private protected BankInstance Home => _instances is [] ? Start() : _instances[0];
 
@@ -93,6 +97,8 @@ public abstract class BankTest : IBankNetwork, IBankServices, IRaftClient, IDisp
             ? (_queriesEnd > Now ? _queriesEnd : Now) + time
             : Now + TimeSpan.FromMilliseconds(1);
         await _clock.DelayAsync(_queriesEnd - Now, default).ConfigureAwait(false);
+        if (BeforeLookup is { } before && RequestDecoder.Decode(query) is ReadOutcomes)
+            await before().ConfigureAwait(false);
         if (RefusesLists && RequestDecoder.Decode(query) is ListMessages or ListClaimedOnce)
             throw new NotPermittedException("The role may not read all ids.");
 

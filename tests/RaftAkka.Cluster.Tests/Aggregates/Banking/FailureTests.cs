@@ -177,6 +177,23 @@ public sealed class FailureTests : BankTest
     }
 
     [Fact]
+    public void A_failed_load_after_a_crash_ends_the_open_run_and_frees_its_lane()
+    {
+        Options.Limit<CheckedCredit>(concurrent: 1);
+        Check = _ =>
+        {
+            BeforeLookup = () => throw new NotPermittedException("Forbidden.");
+            return CrashAsync();
+        };
+        Pay("ann", ["bob"], isChecked: true);
+
+        Pass(seconds: 30);
+
+        var status = Assert.Single(Pending()).Status!;
+        Assert.Equal(("Forbidden.", 0, LaneStep.None), (status.Error, status.OpenRuns, status.Step));
+    }
+
+    [Fact]
     public void A_suspect_runs_beside_no_other_message_and_a_retry_risks_one_more_crash()
     {
         var (others, besideSuspect) = (0, new List<int>());

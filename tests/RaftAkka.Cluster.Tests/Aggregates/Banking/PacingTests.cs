@@ -30,6 +30,21 @@ public sealed class PacingTests : BankTest
     }
 
     [Fact]
+    public void Handlers_that_a_slow_read_has_held_up_do_not_begin_at_once()
+    {
+        Options.Limit<CheckedCredit>(perSecond: 10);
+        foreach (var loaded in Buyers(50)) Execute(loaded, new Deposit(1));
+        Pay("show", Buyers(50), isChecked: true);
+        var end = Now + TimeSpan.FromSeconds(2);
+        BeforeLookup = () => Now < end ? DelayAsync((end - Now).TotalSeconds) : Task.CompletedTask;
+
+        Pass(seconds: 9);
+
+        Assert.Empty(Pending());
+        Assert.InRange(MostInASecond, 9, 10);
+    }
+
+    [Fact]
     public void No_more_handlers_run_at_once_than_the_limit_although_each_outlasts_a_back_off()
     {
         var (running, most) = (0, 0);
