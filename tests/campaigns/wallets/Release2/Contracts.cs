@@ -18,7 +18,7 @@ internal sealed record Deposit(string Wallet, long Request, long Cents, string? 
     public Deposited ToEvent() => new(Request, Cents, Currency ?? Deposited.DefaultCurrency);
 }
 
-internal sealed record Deposited(long Request, long Cents, string? Currency)
+internal sealed record Deposited(long Request, long Cents, string? Currency = null)
 {
     public const string DefaultCurrency = "EUR";
 

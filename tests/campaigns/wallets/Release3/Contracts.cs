@@ -21,7 +21,7 @@ internal sealed record Deposit(
 }
 
 internal sealed record Deposited(
-    long Request, long Cents, string? Currency, Channel Channel = Channel.Unknown)
+    long Request, long Cents, string? Currency = null, Channel Channel = Channel.Unknown)
 {
     public const string DefaultCurrency = "EUR";
 

@@ -25,7 +25,7 @@ internal sealed record Deposit(
 
 [StoredName("Deposited")]
 internal sealed record MoneyReceived(
-    long Request, long Cents, string? Currency, Channel Channel = Channel.Unknown)
+    long Request, long Cents, string? Currency = null, Channel Channel = Channel.Unknown)
 {
     public const string DefaultCurrency = "EUR";
 
