@@ -92,6 +92,16 @@ public sealed class ServerFinderTests
         Assert.Equal(waits * Minute, _waited);
     }
 
+    [Fact]
+    public async Task A_status_waits_for_the_members_if_a_removed_server_answers_first()
+    {
+        var removed = Answering() with { Outsiders = [Observed.Server("n0", "n1", Members, 9).Status!] };
+
+        var status = await Finder(removed, Answering(Members)).AllAsync(Minute);
+
+        Assert.Equal([true, true, true], status.Servers.Select(server => server.IsReachable));
+    }
+
     private static ClusterStatus WithThird(ClusterStatus status, string? note)
     {
         var refusing = status.Servers[2] with { DialFailure = Wire.DialFailure.Refused, Note = note };

@@ -19,7 +19,8 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     public async Task<ClusterStatus> AllAsync(TimeSpan timeout)
     {
         var first = await UntilAsync(timeout, _ => true);
-        if (!first.Servers.Any(server => server.IsReachable || server.HasAccepted)) return first;
+        if (first.Outsiders is [] && !first.Servers.Any(server => server.IsReachable || server.HasAccepted))
+            return first;
 
         // For a moment after a server has ended, the others still claim to hear it. So that needs time.
         return await ask(new StatusCall(timeout) { AsksAllSeeds = true, Until = IsComplete });
