@@ -115,10 +115,11 @@ internal sealed class MessageRound(
         string.CompareOrdinal(sender.LastKey, last.Stored.Key) > 0;
 
     // The messages that can share a round. The read has only checked a sender's oldest message, so later ones
-    // are checked here.
+    // are checked here, before SharesRound deserializes them.
     private static IEnumerable<PendingMessage> Sharing((DueSender, List<PendingMessage> Messages) pending) =>
-        pending.Messages.TakeWhile((message, at) => message.SharesRound
-            && (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false }));
+        pending.Messages.TakeWhile((message, at) =>
+            (at == 0 || message.Stored.Status is null or { MayBegin: true, IsFailing: false })
+            && message.SharesRound);
 
     private async ValueTask<Verdict?> BeginAsync(List<PendingMessage> messages)
     {

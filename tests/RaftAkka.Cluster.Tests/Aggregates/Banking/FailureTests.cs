@@ -160,14 +160,7 @@ public sealed class FailureTests : BankTest
             type => type.Namespace == typeof(Account).Namespace, mend: _ => CrashAtOnce());
         Check = _ => DelayAsync(seconds: 0.5);
         Pay("shop", ["a", "b"], isChecked: true);
-        using var unreadable = new Packer();
-        var message = new StoredReminder("account/bad", MessageKeys.OfAggregate("account-old", 1, 0))
-        {
-            Token = 1,
-            Due = Clock.GetUtcNow().UtcTicks,
-            Message = unreadable.Number(TypedValueSerializer.Id).Text(storedName).Raw("?"u8).ToArray(),
-        };
-        Journal.Apply(new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.Schedule, message)])));
+        StoreUnreadable("account/bad", MessageKeys.OfAggregate("account-old", 1, 0), storedName);
 
         Pass(seconds: 120);
 
@@ -191,6 +184,26 @@ public sealed class FailureTests : BankTest
 
         var status = Assert.Single(Pending()).Status!;
         Assert.Equal(("Forbidden.", 0, LaneStep.None), (status.Error, status.OpenRuns, status.Step));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_parked_message_is_not_deserialized_behind_an_earlier_one(bool isEarlierAsync)
+    {
+        using var application = Application = new VirtualInstance(
+            type => type.Namespace == typeof(Account).Namespace, mend: _ => CrashAtOnce());
+        Start();
+        Operate(messages => messages.PauseAsync());
+        Pay("ann", ["bob"], isChecked: isEarlierAsync);
+        var key = MessageKeys.OfAggregate("account-ann", revision: 1000, 0);
+        StoreUnreadable("account/bob", key, "GoneCredit");
+        Operate(messages => messages.ParkAsync("account/bob", key));
+
+        Operate(messages => messages.ResumeAsync());
+        Pass(seconds: 120);
+
+        Assert.Equal(0, _crashes);
+        Assert.Equal([(key, MessageState.Parked)], List().Select(one => (one.Key, one.State)));
     }
 
     [Fact]
@@ -251,6 +264,18 @@ public sealed class FailureTests : BankTest
         Pass(seconds: 40);
 
         Assert.Empty(Pending());
+    }
+
+    private void StoreUnreadable(string recipient, string key, string storedName)
+    {
+        using var unreadable = new Packer();
+        var message = new StoredReminder(recipient, key)
+        {
+            Token = 1,
+            Due = Clock.GetUtcNow().UtcTicks,
+            Message = unreadable.Number(TypedValueSerializer.Id).Text(storedName).Raw("?"u8).ToArray(),
+        };
+        Journal.Apply(new ChangeReminders(ReminderEdit.Encode([new(ReminderAction.Schedule, message)])));
     }
 
     private object CrashAtOnce()
