@@ -28,14 +28,23 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     private readonly List<SqliteDataReader> _readers = [];
     private SharedFile? _file;
     private bool _contextOpens;
+    private bool _staysOpen;
 
-    // While a transaction begins, or the connection opens another file, its own commands do not wait again.
+    // While a command or a transaction begins, or the connection opens another file, nothing waits again.
     private bool _hasWaited;
 
     /// <summary>Null while the connection is closed.</summary>
     public StatementWatch? Watch { get; private set; }
 
     public QuerySource Source => source;
+
+    // A command from SqliteCommand's constructor would not wait for the view, and could keep a statement that
+    // was prepared for a replaced file. It reads this property before it runs, so it is refused here.
+    protected override SqliteTransaction? Transaction => _hasWaited
+        ? base.Transaction
+        : throw new InvalidOperationException(
+            $"A command from 'new SqliteCommand' cannot wait for the view '{source.Name}' to catch up, so it "
+            + "could read old rows. Create the command with the connection's CreateCommand().");
 
     private bool AllowsStale => QuerySource.AllowsStaleReads(context);
 
@@ -55,16 +64,22 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public override void Close()
     {
+        if (_staysOpen) return;
+
         Watch?.Dispose();
         Watch = null;
-        base.Close();
+        using (SkipWaits()) base.Close();
         _readers.Clear();
         _contextOpens = false;
         if (ConnectionString != NoFile) ConnectionString = NoFile;
     }
 
-    public override SqliteCommand CreateCommand() =>
-        new QueryCommand { Connection = this, CommandTimeout = DefaultTimeout, Transaction = Transaction };
+    public override SqliteCommand CreateCommand() => new QueryCommand
+    {
+        Connection = this,
+        CommandTimeout = DefaultTimeout,
+        Transaction = base.Transaction,
+    };
 
     public override SqliteTransaction BeginTransaction(IsolationLevel isolationLevel, bool deferred) =>
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
@@ -90,6 +105,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
 
     public SqliteDataReader Execute(Func<SqliteDataReader> execute, WaitMode mode)
     {
+        using var skip = SkipWaits();
         if (Watch is not { } watch) return execute();
 
         // A nested query's token must not later cancel the outer query's loop.
@@ -152,15 +168,7 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     private async Task<SqliteTransaction> BeginAsync(IsolationLevel level, bool deferred, WaitMode mode)
     {
         await CatchUpAsync(mode).ConfigureAwait(false);
-        _hasWaited = true;
-        try
-        {
-            return base.BeginTransaction(level, deferred);
-        }
-        finally
-        {
-            _hasWaited = false;
-        }
+        using (SkipWaits()) return base.BeginTransaction(level, deferred);
     }
 
     // Does not wait in a transaction or while a reader has rows, because SQLite then gives each command the
@@ -178,19 +186,33 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     {
         var owner = context.GetService<IRelationalConnection>();
         Close();
-        _hasWaited = true;
+        using var skip = SkipWaits();
+        if (mode.IsAsync) await owner.OpenAsync(mode.Token).ConfigureAwait(false);
+        else owner.Open();
+
+        // Only undo the context's count of openings. It would really close the connection if the command
+        // comes from an interceptor, because the first opening has not been counted by then.
+        _staysOpen = true;
         try
         {
-            if (mode.IsAsync) await owner.OpenAsync(mode.Token).ConfigureAwait(false);
-            else owner.Open();
-
-            // The context counts how often the connection was opened, so this Close leaves it open.
             owner.Close();
         }
         finally
         {
-            _hasWaited = false;
+            _staysOpen = false;
         }
+    }
+
+    private SkippedWaits SkipWaits()
+    {
+        var skipped = new SkippedWaits(this, _hasWaited);
+        _hasWaited = true;
+        return skipped;
+    }
+
+    private readonly struct SkippedWaits(QueryConnection connection, bool hadWaited) : IDisposable
+    {
+        public void Dispose() => connection._hasWaited = hadWaited;
     }
 
     // NPoco, Dapper.Contrib and others choose their dialect by the name of the connection's class.

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
@@ -72,6 +73,39 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
             await _copy.Journal.EraseAsync("a");
             Assert.Equal(1L, await BookAndAsync(read));
         }
+    }
+
+    [Fact]
+    public async Task A_command_that_cannot_wait_is_refused_with_the_way_out()
+    {
+        await _copy.Start().BookAsync("a", 5);
+        await using var ledger = _copy.Open();
+        await ledger.Database.OpenConnectionAsync();
+        var connection = (SqliteConnection)ledger.Database.GetDbConnection();
+        await using var command = new SqliteCommand(Total, connection);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(command.ExecuteScalarAsync);
+
+        Assert.Contains("CreateCommand()", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("a=5", await ledger.ShowAsync());
+        Assert.Throws<InvalidOperationException>(command.ExecuteReader);
+    }
+
+    [Fact]
+    public async Task A_file_can_be_replaced_while_an_interceptors_command_waits()
+    {
+        await using var ledger = (WatchedLedger)_copy.Start<WatchedLedger, Bookkeeper>().Open();
+        var release = await HoldNextEventAsync();
+        await _copy.Journal.EraseAsync("a");
+        await _copy.BookAsync("b", 2);
+        ledger.AfterOpen = connection =>
+        {
+            release.TrySetResult();
+            connection.Run("PRAGMA cache_size = 123");
+        };
+
+        Assert.Equal("b=2", await Task.Run(ledger.ShowAsync));
+        Assert.Equal(ConnectionState.Closed, ledger.Database.GetDbConnection().State);
     }
 
     [Fact]
@@ -225,6 +259,8 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
     {
         public Func<Task> BeforeOpen { get; set; } = () => Task.CompletedTask;
 
+        public Action<SqliteConnection> AfterOpen { get; set; } = _ => { };
+
         public Func<Task> BeforeCommand { get; set; } = () => Task.CompletedTask;
 
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
@@ -239,6 +275,14 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
         {
             await ledger.BeforeOpen();
             return result;
+        }
+
+        public Task ConnectionOpenedAsync(
+            DbConnection connection, ConnectionEndEventData eventData,
+            CancellationToken cancellationToken = default)
+        {
+            ledger.AfterOpen((SqliteConnection)connection);
+            return Task.CompletedTask;
         }
 
         public override async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
