@@ -84,6 +84,14 @@ internal abstract class QueryConnection(QuerySource source, DbContext context) :
     public override SqliteTransaction BeginTransaction(IsolationLevel isolationLevel, bool deferred) =>
         BeginAsync(isolationLevel, deferred, WaitMode.Blocking).GetAwaiter().GetResult();
 
+    // The other overload calls this one.
+    public override void BackupDatabase(
+        Microsoft.Data.Sqlite.SqliteConnection destination, string destinationName, string sourceName)
+    {
+        CatchUpAsync(WaitMode.Blocking).GetAwaiter().GetResult();
+        base.BackupDatabase(destination, destinationName, sourceName);
+    }
+
     // Runs a collation in the invariant culture, so that it sorts as it did when the handler wrote the
     // indexes. RaftAkka's own collations ignore the culture, and skip that cost. The other overload calls
     // this one.

@@ -92,6 +92,22 @@ public sealed class ViewQueryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_copy_of_the_database_has_the_acknowledged_writes_and_no_erased_row()
+    {
+        await _copy.Start().BookAsync("a", 5);
+        await using var ledger = _copy.Open();
+        await ledger.Database.OpenConnectionAsync();
+        await using var target = new SqliteConnection("Data Source=:memory:");
+        await target.OpenAsync();
+        await _copy.Journal.EraseAsync("a");
+        await _copy.BookAsync("b", 2);
+
+        ((SqliteConnection)ledger.Database.GetDbConnection()).BackupDatabase(target);
+
+        Assert.Equal(2L, target.Run(Total));
+    }
+
+    [Fact]
     public async Task A_file_can_be_replaced_while_an_interceptors_command_waits()
     {
         await using var ledger = (WatchedLedger)_copy.Start<WatchedLedger, Bookkeeper>().Open();
