@@ -69,6 +69,20 @@ public sealed class FoundBugs
         Assert.True(exit == SimulateCommand.Held, output.ToString());
     }
 
+    // A volume was rolled back to before its server's repair. The old id then counted the pre-votes that its
+    // successor had asked for.
+    [Fact]
+    public void A_server_does_not_campaign_with_the_pre_votes_of_another_generation()
+    {
+        var output = new StringWriter();
+
+        var exit = SimulateCommand.Run(
+            ["--seeds", "1799588434981..1799588434981", "--steps", "20000", "--workload", "healing"],
+            output, output);
+
+        Assert.True(exit == SimulateCommand.Held, output.ToString());
+    }
+
     // Seed 1799519016474: the read for a lagging voter waited behind the leader's sync. Nothing committed
     // until the leader gave up its disk after 7 s.
     [Fact]

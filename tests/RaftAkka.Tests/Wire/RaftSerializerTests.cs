@@ -51,6 +51,16 @@ public sealed class RaftSerializerTests
         });
     }
 
+    [Fact]
+    public void The_candidate_of_a_vote_and_of_a_pre_vote_arrives()
+    {
+        var vote = WireMessages.Golden.OfType<VoteReply>().Single() with { Candidate = new("s2.gen2") };
+        var preVote = WireMessages.Golden.OfType<PreVoteReply>().Single() with { Candidate = new("s2") };
+
+        Assert.Equal(vote, Decoded(vote));
+        Assert.Equal(preVote, Decoded(preVote));
+    }
+
     // The release before access rules does not know their fields.
     [Fact]
     public void Refusals_without_the_fields_of_access_rules_are_read()

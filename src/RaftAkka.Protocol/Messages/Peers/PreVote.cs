@@ -36,6 +36,9 @@ internal sealed record PreVoteReply(MessageHeader Header, Term ProposedTerm, boo
     /// <summary>As in <see cref="VoteReply.Doubt"/>.</summary>
     internal Term Doubt { get; init; }
 
+    /// <summary>As in <see cref="VoteReply.Candidate"/>.</summary>
+    internal ServerId? Candidate { get; init; }
+
     /// <summary>As in <see cref="VoteReply.Supports"/>.</summary>
     internal bool Supports => Granted || Doubt != Term.Zero;
 }

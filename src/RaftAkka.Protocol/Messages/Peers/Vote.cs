@@ -34,6 +34,12 @@ internal sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMess
     /// </summary>
     internal Term Doubt { get; init; }
 
+    /// <summary>
+    /// The server that has asked. A reply goes to an address, where another generation of that id may run by
+    /// then. Null from release 0.8.0.
+    /// </summary>
+    internal ServerId? Candidate { get; init; }
+
     /// <summary>Whether the voter has voted for the candidate, whether or not it is doubtful.</summary>
     internal bool Supports => Granted || Doubt != Term.Zero;
 }

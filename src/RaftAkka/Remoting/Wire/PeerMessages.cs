@@ -26,10 +26,15 @@ internal static class PeerMessages
     public static IMessage ToProto(VoteReply message) => new Proto.VoteReply
     {
         Header = Headers.ToProto(message.Header), Granted = message.Granted, Doubt = message.Doubt.Value,
+        Candidate = message.Candidate?.Value ?? "",
     };
 
     public static VoteReply FromProto(string manifest, Proto.VoteReply proto) => new(
-        Headers.FromProto(manifest, proto.Header), proto.Granted) { Doubt = Fields.Term(manifest, "the doubt", proto.Doubt) };
+        Headers.FromProto(manifest, proto.Header), proto.Granted)
+    {
+        Doubt = Fields.Term(manifest, "the doubt", proto.Doubt),
+        Candidate = Candidate(manifest, proto.Candidate),
+    };
 
     public static IMessage ToProto(RequestPreVote message) => new Proto.RequestPreVote
     {
@@ -54,6 +59,7 @@ internal static class PeerMessages
         Header = Headers.ToProto(message.Header),
         ProposedTerm = message.ProposedTerm.Value,
         Granted = message.Granted, Doubt = message.Doubt.Value,
+        Candidate = message.Candidate?.Value ?? "",
     };
 
     public static PreVoteReply FromProto(string manifest, Proto.PreVoteReply proto) => new(
@@ -61,6 +67,7 @@ internal static class PeerMessages
         Fields.Term(manifest, "the proposed term", proto.ProposedTerm), proto.Granted)
     {
         Doubt = Fields.Term(manifest, "the doubt", proto.Doubt),
+        Candidate = Candidate(manifest, proto.Candidate),
     };
 
     public static IMessage ToProto(AppendRejected message) => new Proto.AppendRejected
@@ -187,4 +194,7 @@ internal static class PeerMessages
             ? members
             : throw new WireFormatException(manifest, "the list of members is not a valid configuration");
     }
+
+    private static ServerId? Candidate(string manifest, string value) =>
+        value is "" ? null : Fields.Server(manifest, "the candidate", value);
 }

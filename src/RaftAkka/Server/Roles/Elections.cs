@@ -79,7 +79,7 @@ internal sealed class Elections(
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
         var reply = new PreVoteReply(server.Header, request.ProposedTerm, Granted: false);
         if (granted) reply = reply with { Granted = IsSureOf(request.LastLog), Doubt = Doubt.Term };
-        server.Tell(request.Header.Sender, reply);
+        server.Tell(request.Header.Sender, reply with { Candidate = request.Header.Sender });
         return granted;
     }
 
@@ -97,7 +97,7 @@ internal sealed class Elections(
         if (!IsOfSameCluster(candidate, request.Bootstrap, request.RestoredFrom, request.LastLog)
             || !server.Rules.Vote(state.HardState, state.Log.Last, candidate, request.Header.Term, request.LastLog))
         {
-            server.Tell(candidate, new VoteReply(server.Header, Granted: false));
+            server.Tell(candidate, new VoteReply(server.Header, Granted: false) { Candidate = candidate });
             return false;
         }
 
@@ -108,7 +108,7 @@ internal sealed class Elections(
         }
 
         var vote = new VoteReply(server.Header, IsSureOf(request.LastLog)) { Doubt = Doubt.Term };
-        server.TellOnceDurable(state.HardStateWrite, candidate, vote);
+        server.TellOnceDurable(state.HardStateWrite, candidate, vote with { Candidate = candidate });
         return true;
     }
 

@@ -62,6 +62,8 @@ internal sealed class PreCandidate : Role
 
     private void OnPreVoteReply(PreVoteReply reply)
     {
+        if (IsOtherServer(reply.Candidate)) return;
+
         Context.Bootstrap.OnAnswer(reply);
         Context.Elections.Timeouts.OnAnswer(Server.Now);
         _ballot.WasRefused |= !reply.Supports;

@@ -156,12 +156,17 @@ internal abstract class Role(RoleContext context)
         Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");
 
         if (reply.Header.Term < State.Term) return;   // A vote from an earlier election.
+        if (IsOtherServer(reply.Candidate)) return;
+
         ballot.WasRefused |= !reply.Supports;
         if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
 
         ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
         if (ballot.HasQuorum) Frame.BecomeLeader(ballot);
     }
+
+    /// <summary>Whether a reply was meant for another generation of this server's id.</summary>
+    protected bool IsOtherServer(ServerId? candidate) => candidate is { } id && id != Server.Id;
 
     /// <summary>Follows the sender of an append of this term, and handles the append as its follower.</summary>
     protected void FollowAndHandle(AppendEntries append)

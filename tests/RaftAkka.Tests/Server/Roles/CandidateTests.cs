@@ -47,6 +47,23 @@ public sealed class CandidateTests : ServerStory
     }
 
     [Fact]
+    public void Only_the_pre_votes_and_votes_for_its_own_generation_count()
+    {
+        var other = new ServerId($"{Sam.Value}.gen2");
+        AsksForPreVotes(term: 4, log: [4]);
+
+        Ann.Says(new PreVoteReply(Ann.Header(4), new Term(5), Granted: true) { Candidate = other });
+        Assert.Equal((ServerRole.PreCandidate, 4), Role());
+        Ann.Says(new PreVoteReply(Ann.Header(4), new Term(5), Granted: true) { Candidate = Sam });
+        Disk.CatchesUp();
+
+        Ann.Says(new VoteReply(Ann.Header(5), Granted: true) { Candidate = other });
+        Assert.Equal((ServerRole.Candidate, 5), Role());
+        Ann.Says(new VoteReply(Ann.Header(5), Granted: true) { Candidate = Sam });
+        Assert.Equal((ServerRole.Leader, 5), Role());
+    }
+
+    [Fact]
     public void A_vote_counts_once_per_server()
     {
         Campaigns(term: 5, servers: 5);
